@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from tests.conformance.paxos_mutants import MULTI_PAXOS, PAXOS
-from tests.conformance.planting import REPOSITORY, Mutant, NotApplicable, Replacement, planted
+from tests.conformance.planting import REPOSITORY, NotApplicable, Replacement, planted
 from tests.conformance.raft_mutants import BEYOND_TRACES, MUTANTS
 
 TABLE = Path(__file__).parent / "MUTANTS.md"
@@ -34,7 +34,7 @@ class Catch:
     result: dict[str, Any]
 
 
-def catch(mutant: Mutant | Replacement, limit: int = LIMIT) -> Catch | None:
+def catch(mutant: Replacement, limit: int = LIMIT) -> Catch | None:
     """Run `ionian refine impl` with a mistake; None if it is not found. Raises NotApplicable."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
@@ -95,16 +95,16 @@ def table(rows: Sequence[str]) -> str:
     return "\n".join([*lines, *rows]) + "\n"
 
 
-def _head(mutant: Mutant | Replacement) -> str:
+def _head(mutant: Replacement) -> str:
     return f"| {mutant.name} | `{mutant.package}/"
 
 
-def _row(mutant: Mutant | Replacement, found: Catch | None) -> str:
+def _row(mutant: Replacement, found: Catch | None) -> str:
     cells = ("**survives**", "", "") if found is None else (found.by.replace("|", "\\|"), f"{found.seconds:.1f}", str(found.length))
     return f"{_head(mutant)}{mutant.file}` | {' | '.join(cells)} |"
 
 
-def everyone() -> list[Mutant | Replacement]:
+def everyone() -> list[Replacement]:
     """All mistakes, in `impl/raft`, `impl/paxos` and `impl/multi_paxos`."""
     packages = {"raft": (*MUTANTS, *BEYOND_TRACES), "paxos": PAXOS, "multi_paxos": MULTI_PAXOS}
     return [replace(m, package=package) for package, mistakes in packages.items() for m in mistakes]

@@ -1,46 +1,87 @@
 """Mistakes planted in `impl/paxos` and `impl/multi_paxos`."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 
+from impl import paxos
 from impl.multi_paxos import Accepted, Prepare, Promise
 from impl.paxos import Ballot, Proposal
-from tests.conformance.planting import Mutant, Replacement, keeping, sent_early, setting
+from tests.conformance.planting import Replacement, keeping, seeing, sent_early, setting
 
 
 def _in_this_ballot(handle, node, m):
     handle(node, replace(m, ballot=node.max_bal))
 
 
+def _votes_without_promising(vote, a, m):
+    promised = a.state.max_bal
+    vote(a, m)
+    a.state = replace(a.state, max_bal=promised or m.ballot)
+
+
+def _always_promises(_, a, m):
+    a.state = replace(a.state, max_bal=m.ballot)
+    a._outbox.append(paxos.Promise(m.ballot, a.config.id, m.sender, a.state.max_vote))
+
+
+def _one_is_a_quorum(kind):
+    return seeing("config", lambda p, m: replace(p.config, quorums=bool) if type(m) is kind else p.config)
+
+
+def _reports(choose):
+    def instead(make_ready, node):
+        ready = make_ready(node)
+        ready.messages_after_write = [replace(m, votes=choose(m.votes)) if type(m) is Promise else m for m in ready.messages_after_write]
+        return ready
+
+    return instead
+
+
+def _accepts_without_promising(accept, node, m):
+    promised = node.max_bal
+    accept(node, m)
+    node.max_bal = promised or node.max_bal
+
+
+def _keeps_the_lowest_votes(promise, candidacy, acceptor, votes):
+    return promise(candidacy, acceptor, [min(vote, candidacy._highest.pop(vote.slot, vote)) for vote in votes])
+
+
+def _checks_only_the_first_vote(commit, log, ballot, limit):
+    before = log.commit_index
+    commit(log, ballot, limit)
+    if log.commit_index > before:
+        log.commit_index = min(limit, log.last_slot)
+
+
 PAXOS = (
     Replacement(
         "an acceptor answers a ballot below its promise", "acceptor.Acceptor._handle", lambda _, a, m: a._phase_2b(m) if hasattr(m, "value") else a._phase_1b(m)
     ),
-    Mutant("a promise does not report the vote", "acceptor.py", "m.sender, vote))", "m.sender, None))"),
+    Replacement(
+        "a promise does not report the vote",
+        "acceptor.Acceptor._phase_1b",
+        setting("_outbox", lambda a, _: [replace(m, highest_vote=None) if type(m) is paxos.Promise else m for m in a._outbox]),
+    ),
     Replacement("a promise is not saved", "acceptor.Acceptor._phase_1b", keeping("state")),
     Replacement("a promise erases the vote", "acceptor.Acceptor._phase_1b", setting("state", lambda a, _: replace(a.state, max_vote=None))),
     Replacement("a vote is not saved", "acceptor.Acceptor._phase_2b", setting("state", lambda a, _: replace(a.state, max_vote=None))),
-    Mutant(
-        "a vote does not raise the promised ballot",
-        "acceptor.py",
-        "AcceptorState(m.ballot, Proposal(",
-        "AcceptorState(self.state.max_bal or m.ballot, Proposal(",
-    ),
-    Mutant(
-        "an acceptor promises a ballot in which it has voted",
-        "acceptor.py",
-        "if vote is not None and vote.ballot == m.ballot:",
-        "if vote is not None and vote.ballot > m.ballot:",
-    ),
-    Mutant("one promise counts as a quorum", "proposer.py", "if self.config.is_quorum(self._promises.keys()):", "if self._promises:"),
+    Replacement("a vote does not raise the promised ballot", "acceptor.Acceptor._phase_2b", _votes_without_promising),
+    Replacement("an acceptor promises a ballot in which it has voted", "acceptor.Acceptor._phase_1b", _always_promises),
+    Replacement("one promise counts as a quorum", "proposer.Proposer._handle", _one_is_a_quorum(paxos.Promise)),
     Replacement("a proposer adopts the lowest vote", "proposer.Proposer._adopt", lambda _, p, votes: min(votes).value),
     Replacement("a proposer ignores reported votes", "proposer.Proposer._adopt", lambda _, p, votes: p._value),
     Replacement("a proposer's round is not saved", "proposer.Proposer._phase_1a", keeping("state")),
     Replacement("a new ballot may be below the proposer's last one", "ballot.next_ballot", lambda f, proposer, own, seen: f(proposer, seen)),
     Replacement("promises of an earlier ballot count", "proposer.Proposer._phase_1a", keeping("_promises", "_accepted")),
     Replacement("a learner takes a value with one vote as chosen", "learner.Learner._handle", setting("chosen", lambda _, m: Proposal(m.ballot, m.value))),
-    Mutant("a proposer takes a value with one vote as chosen", "proposer.py", "if self.config.is_quorum(self._accepted):", "if self._accepted:"),
+    Replacement("a proposer takes a value with one vote as chosen", "proposer.Proposer._handle", _one_is_a_quorum(paxos.Accepted)),
     Replacement("a proposer adopts the first reported vote", "proposer.Proposer._adopt", lambda _, p, votes: votes[0].value),
-    Mutant("an acceptor refuses a repeated request", "acceptor.py", "message.ballot < max_bal:", "message.ballot <= max_bal:"),
+    Replacement(
+        "an acceptor refuses a repeated request",
+        "acceptor.Acceptor._handle",
+        lambda f, a, m: a._outbox.append(paxos.Nack(m.ballot, a.config.id, m.sender, m.ballot)) if m.ballot == a.state.max_bal else f(a, m),
+    ),
     Replacement("half of the acceptors count as a quorum", "quorums.majority", lambda _, members: lambda present: 2 * len(present) >= len(members)),
     Replacement("the next ballot repeats the last one", "ballot.next_ballot", lambda f, proposer, *seen: Ballot(f(proposer, *seen).round - 1 or 1, proposer)),
     Replacement("an acceptor does not repeat a promise that was lost", "acceptor.Acceptor._phase_1b", lambda f, a, m: m.ballot == a.state.max_bal or f(a, m)),
@@ -51,69 +92,55 @@ PAXOS = (
 
 MULTI_PAXOS = (
     Replacement("an acceptor answers a ballot below its promise", "node.Node._refuses", lambda *_: False),
-    Mutant("a promise reports no votes", "node.py", "m.first_slot, self._log.votes_from(m.first_slot)))", "m.first_slot, []))"),
-    Mutant(
-        "a promise omits the last vote",
-        "node.py",
-        "m.first_slot, self._log.votes_from(m.first_slot)))",
-        "m.first_slot, self._log.votes_from(m.first_slot)[:-1]))",
-    ),
+    Replacement("a promise reports no votes", "node.Node.ready", _reports(lambda votes: [])),
+    Replacement("a promise omits the last vote", "node.Node.ready", _reports(lambda votes: votes[:-1])),
     Replacement("a promise is not remembered", "node.Node._prepare", keeping("max_bal")),
-    Mutant("a vote does not raise the promised ballot", "node.py", "if self.max_bal is None or m.ballot > self.max_bal:", "if self.max_bal is None:"),
+    Replacement("a vote does not raise the promised ballot", "node.Node._accept", _accepts_without_promising),
     Replacement("votes are not saved", "node.Node.ready", lambda f, node: replace(f(node), votes=[])),
     Replacement("Accepted leaves before the vote is on disk", "node.Node.ready", sent_early(lambda m: type(m) is Accepted)),
     Replacement("Promise leaves before the promise is on disk", "node.Node.ready", sent_early(lambda m: type(m) is Promise)),
     Replacement("an acceptor promises a ballot in which it has voted", "node.Node._accept", keeping("_voted_in")),
     Replacement("a restarted acceptor forgets in which ballot it voted", "node._restored", lambda *_: None),
     Replacement("a leader fills slots that have votes with no-ops", "leadership.Candidacy.open_commands", lambda f, candidacy: [b""] * len(f(candidacy))),
-    Mutant("a proposer adopts the lowest vote", "leadership.py", "vote.ballot > other.ballot", "vote.ballot < other.ballot"),
+    Replacement("a proposer adopts the lowest vote", "leadership.Candidacy.promise", _keeps_the_lowest_votes),
     Replacement("any set of acceptors counts as a quorum", "tally.Tally.is_quorum", lambda _, tally, mask: bool(mask)),
-    Mutant("a leader takes commands without votes as chosen", "leadership.py", "is not None and is_quorum(head.voters):", "is not None:"),
+    Replacement(
+        "a leader takes commands without votes as chosen",
+        "leadership.Leadership.count",
+        seeing("_tally", lambda leads, *_: SimpleNamespace(bit=leads._tally.bit, is_quorum=lambda _: True)),
+    ),
     Replacement(
         "every vote also counts for another node",
         "leadership.Leadership.count",
         lambda f, leads, n, *slots: f(leads, n, *slots) | f(leads, leads._peers[0], *slots),
     ),
-    Mutant(
-        "votes of other ballots are taken as chosen",
-        "log.py",
-        "same = len(following) if following.count(ballot) == len(following) else next(i for i, b in enumerate(following) if b != ballot)",
-        "same = len(following)",
-    ),
-    Mutant("a batch of commands takes only one slot", "leadership.py", "self._next_slot += len(commands)", "self._next_slot += 1"),
+    Replacement("votes of other ballots are taken as chosen", "log.Log.commit_voted_in", _checks_only_the_first_vote),
+    Replacement("a batch of commands takes only one slot", "leadership.Leadership.propose", setting("_next_slot", lambda _, out: out.votes[-1].first_slot + 1)),
     Replacement("promises of an earlier ballot count", "node.Node._promise", _in_this_ballot),
     Replacement("votes of an earlier ballot count", "node.Node._accepted", _in_this_ballot),
     Replacement("adopted commands move into gaps of the log", "leadership.Candidacy.open_commands", lambda f, candidacy: [*filter(None, f(candidacy))]),
-    Mutant(
+    Replacement(
         "a candidate does not ask for votes in undecided slots",
-        "node.py",
-        "Candidacy(self.max_bal, self.commit_index + 1,",
-        "Candidacy(self.max_bal, self._log.last_slot + 1,",
+        "node.Node._stand",
+        seeing("_log", lambda node: SimpleNamespace(commit_index=node._log.last_slot)),
     ),
     Replacement(
         "a leader sends chosen commands again one slot too late",
         "leadership.Leadership._send",
         lambda f, leads, n, run, out: f(leads, n, run._replace(first_slot=run.first_slot + (run.first_slot <= leads._log.commit_index)), out),
     ),
-    Mutant(
-        "a leader forgets its own votes",
-        "leadership.py",
-        "            self._log.vote(run)\n            out.votes.append(run)\n",
-        "            out.votes.append(run)\n",
+    Replacement("a leader forgets its own votes", "leadership.Leadership.propose", seeing("_log", lambda leads, _: leads._log.copy())),
+    Replacement(
+        "a quorum read uses the lowest reported slot",
+        "reads.QuorumReads._count",
+        lambda f, reads, n, context, slot, out: f(reads, n, context, min(slot, reads._pending[context].read_index), out),
     ),
-    Mutant("a quorum read uses the lowest reported slot", "reads.py", "max(pending.read_index, last_slot)", "min(pending.read_index, last_slot)"),
-    Mutant(
-        "a new ballot may be below the node's promise",
-        "node.py",
-        "next_ballot(self.config.id, self.max_bal, self._highest_seen)",
-        "next_ballot(self.config.id, self._highest_seen)",
-    ),
+    Replacement("a new ballot may be below the node's promise", "node.Node._stand", seeing("max_bal", lambda _: None)),
     Replacement("Prepare leaves before the candidate's own promise is on disk", "node.Node.ready", sent_early(lambda m: type(m) is Prepare)),
-    Mutant(
+    Replacement(
         "a leader announces commands as chosen that are not",
-        "leadership.py",
-        "        self.sent_commit = self._log.commit_index\n        out.messages",
-        "        self.sent_commit = self._log.last_slot\n        out.messages",
+        "leadership.Leadership.tell_commit",
+        seeing("_log", lambda leads, _: SimpleNamespace(commit_index=leads._log.last_slot)),
     ),
     Replacement("a restart applies again what the state machine has kept", "node.Node.__init__", setting("_handed_index", lambda *_: 0)),
     Replacement(

@@ -1,7 +1,7 @@
 """How a change is planted in `impl`.
 
-A `Replacement` wraps or replaces a function, so it survives a refactor within this function. A `Mutant` changes a text. It is only for a mistake in the
-middle of a function, where a replacement would have to copy the rest. If a refactor removes the function or the text, the change is not applicable.
+A `Replacement` wraps or replaces a function, so it survives a refactor within this function.
+If a refactor removes the function, the change is not applicable.
 """
 
 from __future__ import annotations
@@ -20,19 +20,7 @@ REPOSITORY = Path(__file__).parents[2]
 
 
 class NotApplicable(SkipTest):
-    """The text or the function that a mistake changes is not there any more. pytest then skips the test."""
-
-
-@dataclass(frozen=True)
-class Mutant:
-    """A text of one file of a package of `impl`, and what stands there instead."""
-
-    name: str
-    file: str
-    text: str
-    instead: str
-    nodes: int = 3
-    package: str = "raft"
+    """The function that a mistake changes is not there any more. pytest then skips the test."""
 
 
 @dataclass(frozen=True)
@@ -74,19 +62,26 @@ class Replacement:
             function.__code__, function.__kwdefaults__ = original.__code__, original.__kwdefaults__
 
 
-def planted(mutant: Mutant | Replacement, folder: Path) -> None:
+def planted(mutant: Replacement, folder: Path) -> None:
     """Write a copy of `impl` with the mistake to a folder. Raises NotApplicable."""
     shutil.copytree(REPOSITORY / "impl", folder / "impl", ignore=shutil.ignore_patterns("__pycache__"))
-    if isinstance(mutant, Replacement):
-        mutant.find()
-        plant = f"from tests.conformance.mutants import named\n(mistake := named({mutant.name!r}, {mutant.package!r}).in_place()).__enter__()\n"
-        (folder / "impl" / "__init__.py").write_text(plant)
-        return
-    file = folder / "impl" / mutant.package / mutant.file
-    source = file.read_text() if file.exists() else ""
-    if source.count(mutant.text) != 1:
-        raise NotApplicable(f"impl/{mutant.package}/{mutant.file} has this text {source.count(mutant.text)} times, not once: {mutant.text.strip()}")
-    file.write_text(source.replace(mutant.text, mutant.instead))
+    mutant.find()
+    plant = f"from tests.conformance.mutants import named\n(mistake := named({mutant.name!r}, {mutant.package!r}).in_place()).__enter__()\n"
+    (folder / "impl" / "__init__.py").write_text(plant)
+
+
+def seeing(name: str, value: Callable[..., Any]) -> Callable[..., Any]:
+    """The function sees a wrong value in an attribute of its first argument. The true value comes back, unless the function assigns a new one."""
+
+    def instead(original, owner, *arguments, **named):
+        true, wrong = getattr(owner, name), value(owner, *arguments, **named)
+        setattr(owner, name, wrong)
+        result = original(owner, *arguments, **named)
+        if getattr(owner, name) is wrong:
+            setattr(owner, name, true)
+        return result
+
+    return instead
 
 
 def setting(name: str, value: Callable[..., Any]) -> Callable[..., Any]:

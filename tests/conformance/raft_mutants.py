@@ -4,7 +4,10 @@ from dataclasses import replace
 
 from impl.raft import reads
 from impl.raft.messages import LIMIT, AppendReply, RequestVote, VoteReply
-from tests.conformance.planting import Mutant, Replacement, keeping, setting
+from impl.raft.progress import Flow
+from impl.raft.ready import Role
+from impl.raft.tracing import Event
+from tests.conformance.planting import Replacement, keeping, seeing, setting
 
 
 def _in_this_term(handle, node, m):
@@ -58,6 +61,82 @@ def _counts_silent_followers(tick, node):
     tick(node)
 
 
+def _starts_without_its_vote(start, node, config, storage, random, tracer=None):
+    start(node, config, storage, random)
+    node.voted_for, node.tracer = None, tracer
+    if tracer is not None:
+        tracer(Event.START, node, None)
+
+
+def _raises_its_term_for_pre_votes(take_role, node, role, leader):
+    if role is Role.PRE_CANDIDATE:
+        node.begin_term(node.current_term + 1)
+    take_role(node, role, leader)
+
+
+def _always_truncates(store, log, entries):
+    if entries.terms and entries.first_index <= log.last_index:
+        log._truncate(entries.first_index)
+    store(log, entries)
+
+
+def _applies_its_whole_log(make_ready, node):
+    ready = make_ready(node)
+    if ready.committed is not None:
+        ready.committed = node.log.entries(ready.committed.first_index, node.log.last_index, node.config.max_batch_bytes)
+        node.handed_index = ready.committed.last_index
+    return ready
+
+
+def _applies_the_last_entry_again(make_ready, node):
+    ready = make_ready(node)
+    if ready.committed is not None and len(ready.committed.terms) > 1:
+        node.handed_index -= 1
+    return ready
+
+
+def _compacts_one_more(compact, storage, index, data):
+    snapshot = compact(storage, index, data)
+    del storage._terms[:1], storage._commands[:1]
+    return snapshot
+
+
+def _restores_if(condition):
+    def instead(handle, node, m):
+        if m.term == node.current_term and condition(node, m.snapshot.last_index):
+            node.log.restore(m.snapshot)
+            node.handed_index = m.snapshot.last_index
+        handle(node, m)
+
+    return instead
+
+
+def _only_notes_the_leader(handle, node, m):
+    if m.term == node.current_term:
+        node.leader = m.sender
+    handle(node, m)
+
+
+def _acknowledges_its_whole_log(handle, node, m):
+    last_index = node.log.last_index
+    handle(node, m)
+    if (reply := node.outbox_after_write[-1]).success:
+        reply.match_index = max(reply.match_index, last_index)
+        node.commit_to(min(m.leader_commit, reply.match_index))
+
+
+def _heartbeat_with_last_term(send, node, p, prev_log_index, prev_log_term, entries):
+    heartbeat = p.flow is Flow.REPLICATE and not entries.terms
+    send(node, p, prev_log_index, node.log.last_term if heartbeat else prev_log_term, entries)
+
+
+def _probes_one_too_high(back_off, node, p, m):
+    flow, next_index = p.flow, p.next_index
+    back_off(node, p, m)
+    if flow is Flow.PROBE and p.next_index < next_index:
+        p.next_index = max(min(m.prev_log_index, p.next_index + 1), p.match_index + 2)
+
+
 MUTANTS = (
     # --- Elections
     Replacement(
@@ -65,7 +144,7 @@ MUTANTS = (
         "election.handle_vote_reply",
         lambda f, node, m: f(node, m if m.pre_vote else replace(m, term=node.current_term)),
     ),
-    Mutant("a node votes twice in one term", "election.py", " and node.voted_for in (None, m.sender)", ""),
+    Replacement("a node votes twice in one term", "election.handle_request_vote", seeing("voted_for", lambda *_: None)),
     Replacement(
         "a node votes for a candidate whose log is behind",
         "election.handle_request_vote",
@@ -82,35 +161,21 @@ MUTANTS = (
     Replacement(
         "RequestVote leaves before the candidate's own vote is on disk", "state.State.send_after_write", _sent_at_once(lambda m: type(m) is RequestVote)
     ),
-    Mutant("a candidate leads with one vote too few", "election.py", "if granted_by >= node.quorum:", "if granted_by >= node.quorum - 1:"),
-    Mutant(
+    Replacement("a candidate leads with one vote too few", "election.count_vote", seeing("quorum", lambda node, voter, granted: node.quorum - granted)),
+    Replacement(
         "a vote is not saved if the term stays the same",
-        "core.py",
-        "if self.current_term != self._handed_hard_state.current_term or self.voted_for != self._handed_hard_state.voted_for:",
-        "if self.current_term != self._handed_hard_state.current_term:",
+        "core.Raft.ready",
+        seeing("_handed_hard_state", lambda node: replace(node._handed_hard_state, voted_for=node.voted_for)),
     ),
-    Mutant(
-        "a restart forgets the vote",
-        "state.py",
-        "self.current_term, self.voted_for = hard_state.current_term, hard_state.voted_for",
-        "self.current_term, self.voted_for = hard_state.current_term, None",
-    ),
+    Replacement("a restart forgets the vote", "state.State.__init__", _starts_without_its_vote),
     Replacement(
         "a pre-vote request raises the receiver's term",
         "core.Raft._meet_later_term",
         lambda f, node, m: f(node, m) and (type(m) is not RequestVote or not m.pre_vote or f(node, replace(m, pre_vote=False))),
     ),
-    Mutant(
-        "a pre-candidate raises its own term",
-        "election.py",
-        "    node.take_role(PRE_CANDIDATE, None)",
-        "    node.begin_term(term)\n    node.take_role(PRE_CANDIDATE, None)",
-    ),
-    Mutant(
-        "an election after a transfer does not raise the term",
-        "election.py",
-        "node.begin_term(_next_term(node))",
-        "node.begin_term(node.current_term if transfer else _next_term(node))",
+    Replacement("a pre-candidate raises its own term", "state.State.take_role", _raises_its_term_for_pre_votes),
+    Replacement(
+        "an election after a transfer does not raise the term", "election.campaign", seeing("current_term", lambda node, transfer: node.current_term - transfer)
     ),
     # --- Terms
     Replacement("AppendEntries of an earlier term is accepted", "replication.handle_append_entries", _in_this_term),
@@ -128,12 +193,7 @@ MUTANTS = (
         lambda f, log, entries: None if f(log, entries) == min(log.last_index, entries.last_index) else f(log, entries),
     ),
     Replacement("a conflict does not truncate the log", "log.Log._truncate", lambda *_: None),
-    Mutant(
-        "an old AppendEntries truncates the log",
-        "log.py",
-        "            cut = self.conflict(entries)",
-        "            cut = entries.first_index if entries.terms else None",
-    ),
+    Replacement("an old AppendEntries truncates the log", "log.Log.store", _always_truncates),
     Replacement(
         "AppendReply leaves before the entries are on disk", "state.State.send_after_write", _sent_at_once(lambda m: type(m) is AppendReply and m.success)
     ),
@@ -159,32 +219,19 @@ MUTANTS = (
     Replacement(
         "a finished write counts for entries that replaced it", "log.Log.persisted", lambda f, log, index, term: f(log, index, log.term(index) or term)
     ),
-    Mutant(
-        "entries are applied before they are committed",
-        "core.py",
-        "committed = log.entries(self.handed_index + 1, self.commit_index,",
-        "committed = log.entries(self.handed_index + 1, log.last_index,",
-    ),
+    Replacement("entries are applied before they are committed", "core.Raft.ready", _applies_its_whole_log),
     # --- Snapshots
     Replacement("a restored snapshot loses its last term", "storage.MemoryStorage.restore", setting("_last_compacted_term", lambda *_: 0)),
-    Mutant("compaction drops one entry too many", "storage.py", "        gone = index - self._first + 1\n", "        gone = index - self._first + 2\n"),
-    Mutant(
-        "a snapshot replaces a longer log",
-        "replication.py",
-        "    elif node.log.term(match_index) == snapshot.last_term:\n        node.commit_to(match_index)\n",
-        "",
-    ),
-    Mutant(
-        "an old snapshot replaces a newer state",
-        "replication.py",
-        "if match_index <= node.commit_index:\n        match_index = node.commit_index\n    elif",
-        "if",
+    Replacement("compaction drops one entry too many", "storage.MemoryStorage.compact", _compacts_one_more),
+    Replacement("a snapshot replaces a longer log", "replication.handle_install_snapshot", _restores_if(lambda node, index: index > node.commit_index)),
+    Replacement(
+        "an old snapshot replaces a newer state", "replication.handle_install_snapshot", _restores_if(lambda node, index: index < node.log.first_index() - 1)
     ),
     # --- Reads
     Replacement("a leader answers a read without confirming its leadership", "reads._begin", _answers_if(lambda node: True)),
     Replacement("a new leader answers reads before its first entry is committed", "election.become_leader", setting("term_start", lambda _: 0)),
     Replacement("a read joins a heartbeat round that was already sent", "replication.replicate", keeping("read_round_open")),
-    Mutant("one follower is enough to confirm a read", "reads.py", "confirmed = rounds[node.quorum - 2]", "confirmed = rounds[0]", nodes=5),
+    Replacement("one follower is enough to confirm a read", "reads.confirm_reads", seeing("quorum", lambda _: 2), nodes=5),
     # --- Written without a look at the checker
     Replacement(
         "half of the nodes count as a majority", "state.State.__init__", setting("quorum", lambda node, config, *_: (len(config.voters) + 1) // 2), nodes=4
@@ -194,43 +241,22 @@ MUTANTS = (
     Replacement("the commit index can decrease", "state.State.commit_to", setting("commit_index", lambda _, index: index)),
     Replacement("pre-votes count as votes", "state.State.take_role", keeping("votes")),
     Replacement("a granted vote is not remembered", "election.handle_request_vote", keeping("voted_for")),
-    Mutant(
-        "a candidate does not step down for the leader of its term",
-        "replication.py",
-        "        node.become_follower(term, m.sender)\n    node.election_elapsed = 0\n    log,",
-        "        node.leader = m.sender\n    node.election_elapsed = 0\n    log,",
-    ),
-    Mutant(
+    Replacement("a candidate does not step down for the leader of its term", "replication.handle_append_entries", _only_notes_the_leader),
+    Replacement(
         "a node keeps its role in a later term",
-        "core.py",
-        "        self.become_follower(m.term, m.sender if",
-        "        self.begin_term(m.term) or (m.sender if",
+        "state.State.become_follower",
+        lambda f, node, term, leader: node.begin_term(term) if term > node.current_term else f(node, term, leader),
     ),
-    Mutant(
-        "AppendReply acknowledges the whole log",
-        "replication.py",
-        "    match_index = prev_log_index + len(entries.terms)\n",
-        "    match_index = max(log.last_index, prev_log_index + len(entries.terms))\n",
-    ),
+    Replacement("AppendReply acknowledges the whole log", "replication.handle_append_entries", _acknowledges_its_whole_log),
     Replacement("an old AppendReply lowers match_index", "progress.Progress.acknowledge", setting("match_index", lambda _, index: index)),
     Replacement("probing a follower resets its match_index", "progress.Progress.probe", setting("match_index", lambda *_: 0)),
-    Mutant("a follower skips the first new entry", "log.py", "entries_from(entries, self.last_index + 1)", "entries_from(entries, self.last_index + 2)"),
+    Replacement("a follower skips the first new entry", "log.entries_from", lambda f, entries, first: f(entries, first + (first > entries.first_index))),
     Replacement("new entries get the previous term", "log.Log.append", lambda f, log, term, commands: f(log, max(1, term - 1), commands)),
-    Mutant(
-        "a heartbeat carries the wrong prev_log_term",
-        "replication.py",
-        "        prev_log_term = node.log.term(prev_log_index)\n        if",
-        "        prev_log_term = node.log.last_term\n        if",
-    ),
-    Mutant("entries are applied twice", "core.py", "self.handed_index += len(committed.terms)\n", "self.handed_index += max(1, len(committed.terms) - 1)\n"),
+    Replacement("a heartbeat carries the wrong prev_log_term", "replication._send_append", _heartbeat_with_last_term),
+    Replacement("entries are applied twice", "core.Raft.ready", _applies_the_last_entry_again),
     Replacement("the entries of a restored snapshot are applied again", "replication.handle_install_snapshot", keeping("handed_index")),
     Replacement("the election timer is not reset", "state.State.reset_election_timer", keeping("election_elapsed")),
-    Mutant(
-        "probing a follower never reaches the matching entry",
-        "replication.py",
-        "p.probe(max(min(m.prev_log_index, candidate + 1), p.match_index + 1))",
-        "p.probe(max(min(m.prev_log_index, candidate + 2), p.match_index + 2))",
-    ),
+    Replacement("probing a follower never reaches the matching entry", "replication._back_off", _probes_one_too_high),
 )
 """The tests of traces try these, too."""
 

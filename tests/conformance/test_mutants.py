@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.conformance.mutants import TABLE, Mutant, NotApplicable, catch, everyone, planted
+from tests.conformance.mutants import TABLE, NotApplicable, Replacement, catch, everyone, planted
 
 QUICK = (
     "a candidate leads with one vote too few",
@@ -26,8 +26,8 @@ def test_a_planted_mistake_is_found(mutant):
 
 
 def test_a_mistake_whose_place_is_gone_is_not_applicable(tmp_path):
-    with pytest.raises(NotApplicable, match="has this text 0 times, not once"):
-        planted(Mutant("of a text that was removed", "election.py", "no such text", ""), tmp_path)
+    with pytest.raises(NotApplicable, match="no_such_function"):
+        planted(Replacement("of a function that was removed", "election.no_such_function", print), tmp_path)
 
 
 def test_the_table_has_every_mistake_and_none_survives():

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -21,7 +22,7 @@ from ionian.report.conformance import text
 from model_check.traces.raft_rules import ACKNOWLEDGES_ITS_LOG, NAMED, ONLY_CONFLICTS_GO
 
 sys.path.insert(0, str(Path(__file__).parent))
-from tests.conformance.mutants import MUTANTS, Mutant, catch, planted
+from tests.conformance.mutants import MUTANTS, catch
 
 ROOT = Path(__file__).parents[2]
 
@@ -219,7 +220,8 @@ def test_without_impl_the_command_for_the_implementation_is_suggested(capsys):
 
 
 def test_a_syntax_error_in_the_implementation_has_its_place_and_no_traceback(tmp_path):
-    planted(Mutant("no colon", "log.py", "class Log:\n", "class Log\n"), tmp_path)
+    shutil.copytree(ROOT / "impl", tmp_path / "impl", ignore=shutil.ignore_patterns("__pycache__"))
+    (tmp_path / "impl" / "raft" / "log.py").write_text("class Log\n")
     environment = os.environ | {"PYTHONPATH": f"{tmp_path}{os.pathsep}{ROOT}"}
     command = [sys.executable, "-m", "ionian", "refine", "impl", "raft"]
     found = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False, timeout=60)

@@ -2,14 +2,21 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
 from conformance.own_raft.runs import runs_of
 from conformance.violation import RefinementViolation
 from model_check.behaviour.run import Run
-from tests.conformance.own_raft.changed_rafts import CORRECT, EXAMPLE, MISTAKES, RARE, write_changed
+from tests.conformance.own_raft.changed_rafts import (
+    CORRECT,
+    EXAMPLE,
+    MISTAKES,
+    RARE,
+    AcknowledgesLess,
+    DeletesTheConflictWhenItRefuses,
+    SendsBeforeItCommits,
+    reference,
+)
 
 
 def test_the_example_conforms() -> None:
@@ -20,25 +27,25 @@ def test_the_example_conforms() -> None:
         assert outcome.steps > 20
 
 
-@pytest.mark.parametrize("name", CORRECT)
-def test_correct_rafts_may_differ(name: str, tmp_path: Path) -> None:
-    runs = runs_of(write_changed(CORRECT[name], tmp_path))
+@pytest.mark.parametrize("variant", CORRECT)
+def test_correct_rafts_may_differ(variant: type) -> None:
+    runs = runs_of(reference(variant))
     assert [runs.chaos(seed, 3).failure for seed in range(3)] == [None] * 3
 
 
-@pytest.mark.parametrize("name", MISTAKES)
-def test_a_mistake_is_refused_with_its_rule(name: str, tmp_path: Path) -> None:
-    changes, seeds, rule = MISTAKES[name]
-    runs = runs_of(write_changed(changes, tmp_path))
+@pytest.mark.parametrize("variant", MISTAKES)
+def test_a_mistake_is_refused_with_its_rule(variant: type) -> None:
+    seeds, rule = MISTAKES[variant]
+    runs = runs_of(reference(variant))
     failures = [failure for seed in range(seeds) if (failure := runs.chaos(seed, 3).failure) is not None]
     rules = [failure.error.reason.rule for failure in failures if isinstance(failure.error, RefinementViolation) and failure.error.reason is not None]
     assert any(rule in found for found in rules), rules
 
 
-@pytest.mark.parametrize("name", RARE)
-def test_a_mistake_that_chance_rarely_shows_is_found_in_a_situation(name: str, tmp_path: Path) -> None:
-    changes, situation, rule = RARE[name]
-    correct, wrong = runs_of(f"{EXAMPLE}:Node"), runs_of(write_changed(changes, tmp_path))
+@pytest.mark.parametrize("variant", RARE)
+def test_a_mistake_that_chance_rarely_shows_is_found_in_a_situation(variant: type) -> None:
+    situation, rule = RARE[variant]
+    correct, wrong = runs_of(f"{EXAMPLE}:Node"), runs_of(reference(variant))
     number = wrong.situations.index(situation)
     assert [correct.situation(number, seed, 5).failure for seed in range(4)] == [None] * 4
     errors = [failure.error for seed in range(4) if (failure := wrong.situation(number, seed, 5).failure) is not None]
@@ -50,16 +57,11 @@ def test_the_same_seed_gives_the_same_run() -> None:
     assert runs.chaos(5, 3) == runs.chaos(5, 3)
 
 
-def test_the_properties_of_raft_hold_with_what_only_other_rafts_do(tmp_path: Path) -> None:
+def test_the_properties_of_raft_hold_with_what_only_other_rafts_do() -> None:
     """The steps that AnyRaft adds are taken here, and break nothing."""
     taken: set[str] = set()
-    for name in (
-        "a follower acknowledges less than it has",
-        "a follower deletes the conflicting entry when it refuses",
-        "a leader sends more before it commits",
-    ):
-        (tmp_path / name).mkdir()
-        runs = runs_of(write_changed(CORRECT[name], tmp_path / name))
+    for variant in (AcknowledgesLess, DeletesTheConflictWhenItRefuses, SendsBeforeItCommits):
+        runs = runs_of(reference(variant))
         cluster = runs.cluster(3, 1, make_node=runs.name)
         for number in range(60):
             for n in cluster.hosts:
