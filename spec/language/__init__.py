@@ -1,7 +1,7 @@
 """The spec language: everything that a protocol's module imports.
 
 A spec is an ordinary Python class. `Protocol.successors` runs its methods under CPython, and this defines what the spec means.
-When the class is defined, the parser also turns its source into a typed intermediate representation (`ir.py`), which all
+When the class is defined, the parser also turns its source into a typed intermediate representation (`ir/`), which all
 engines read. What lies outside the language is rejected there, with file, line, column and what to write instead.
 
 Engines rest on these rules:
@@ -17,7 +17,7 @@ Engines rest on these rules:
   them.
 - **Elements are visited in one order** (`sort_key`). So all engines number the steps of a state alike, and a list of positions
   is a complete counterexample.
-- **The turns of a `for` do not interact** (`where_turns_meet`). If one could see or undo what another does, their order would
+- **The iterations of a `for` do not interact** (`order_dependent`). If one could see or undo what another does, their order would
   matter, and elements that symmetry treats as interchangeable would differ.
 - **History variables exist for properties.** No guard and no other variable may read them. They record what happened and cannot
   change what can happen.

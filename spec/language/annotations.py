@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import ast
+import builtins
 import dataclasses
 import enum
+import functools
 from typing import Any, NoReturn
 
 from spec.language import values
@@ -101,7 +103,7 @@ def _quoted(source: Source, node: ast.expr, text: str) -> ast.expr:
 
 
 def _part(source: Source, node: ast.expr) -> Type:
-    """A type within another one: no set whose members have no bit of their own."""
+    """A type within another one. A set is allowed there only if each possible member can have a bit of its own."""
     found = read_type(source, node)
     if isinstance(found, SetType) and not (isinstance(found.of, (SortType, EnumType)) or found.of == BOOL):
         instead = "such a set must be a variable, or the value type of a map"
@@ -173,9 +175,8 @@ def _resolve(source: Source, node: ast.expr) -> Any:
         case ast.Name(id=name):
             if name in source.names:
                 return source.names[name]
-            builtin = {"bool": bool, "tuple": tuple, "frozenset": frozenset, "int": int, "str": str, "dict": dict, "list": list, "set": set, "float": float}
-            if name in builtin:
-                return builtin[name]
+            if isinstance(getattr(builtins, name, None), type):
+                return getattr(builtins, name)
             source.error(node, f"unknown name `{name}`", nearest_or(name, source.names, "define or import it above the protocol"))
         case ast.Attribute(value=value, attr=attr):
             owner = _resolve(source, value)
@@ -211,25 +212,19 @@ def type_of_class(source: Source, node: ast.AST, cls: Any) -> Type:
     if isinstance(cls, type) and dataclasses.is_dataclass(cls):
         if cls in _open:
             source.error(node, f"the record `{cls.__name__}` contains itself", "use an element of a sort to refer to another record")
-        return record_type(cls)
+        _open.append(cls)
+        try:
+            return _read_record(cls)
+        finally:
+            _open.pop()
     _refuse(source, node)
 
 
-_records: dict[type, RecordType] = {}
 _open: list[type] = []
+"""The records that are being read."""
 
 
-def record_type(cls: type) -> RecordType:
-    """The record type of a class decorated with @record."""
-    if cls not in _records:
-        _open.append(cls)
-        try:
-            _records[cls] = _read_record(cls)
-        finally:
-            _open.pop()
-    return _records[cls]
-
-
+@functools.cache
 def _read_record(cls: type) -> RecordType:
     source = Source.of(cls)
     tree = source.class_tree(cls.__name__)

@@ -1,4 +1,4 @@
-"""Parses plain numbers, and sums of an element and a number: `self.term[n] + 2`, `len(votes)`, `sum(...)`.
+"""Parses unary and binary operators, and plain numbers: `self.term[n] + 2`, `a | b`, `len(votes)`, `sum(...)`.
 
 An element plus a number is an element: an action may leave the scope with it. A number plus an element is a number, which has no bound.
 """
@@ -6,13 +6,15 @@ An element plus a number is an element: an action may leave the scope with it. A
 from __future__ import annotations
 
 import ast
+from typing import NoReturn
 
 from spec.language import ir
 from spec.language.annotations import type_of_class
-from spec.language.operators import Operators, in_sum
+from spec.language.operators import REFERENCE, Operators, in_sum
 from spec.language.source import count
-from spec.language.types import INT, SeqType, SetType, SortType, Type, WindowType, is_ordered
+from spec.language.types import BOOL, INT, SeqType, SetType, SortType, Type, WindowType, is_ordered
 
+SET_OPERATORS = {ast.BitOr: "|", ast.BitAnd: "&", ast.Sub: "-"}
 _ARITHMETIC = {ast.Add: "+", ast.Sub: "-", ast.Mult: "*", ast.FloorDiv: "//", ast.Mod: "%"}
 
 
@@ -21,13 +23,13 @@ class Arithmetic(Operators):
 
     def _BinOp(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
         if isinstance(expected, SetType) or type(node.op) not in _ARITHMETIC:
-            return super()._BinOp(node, expected)
-        left = self._left_operand(node.left, expected)
+            return self._set_operation(node, expected)
+        left = self.parse_empty(node.left, expected) or self.value(node.left)
         if isinstance(left.type, SeqType) and isinstance(node.op, ast.Add):
             return self._joined(node, left, left.type)
         if left.type != INT and not is_ordered(left.type):
-            return super()._BinOp(node, expected)
-        operator, place = _ARITHMETIC[type(node.op)], self.source.place(node)
+            return self._set_operation(node, expected)
+        operator = _ARITHMETIC[type(node.op)]
         by = self.parse(node.right)
         right = self.number(node.right, by)
         self._shown_before(node.left, left, right)
@@ -38,11 +40,19 @@ class Arithmetic(Operators):
             return self._shifted(node, left, operator, right)
         if operator in ("//", "%"):
             self._check_division(node, left, right, expected)
-        return ir.Arithmetic(type=INT, operator=operator, left=self.number(node.left, left), right=right, place=place)
+        return ir.Arithmetic(type=INT, operator=operator, left=self.number(node.left, left), right=right)
 
-    def _left_operand(self, node: ast.expr, expected: Type | None) -> ir.Expr:
-        empty = self.parse_empty(node, expected)
-        return self.value(node) if empty is None else empty
+    def _set_operation(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
+        operator = SET_OPERATORS.get(type(node.op))
+        if operator is None:
+            self._refuse_arithmetic(node)
+        left = self.parse(node.left, expected)
+        if not isinstance(left.type, SetType):
+            self.source.error(node, f"`{operator}` combines only sets, got `{ast.unparse(node.left)}` of type {left.type}", REFERENCE)
+        return ir.SetOperation(type=left.type, operator=operator, left=left, right=self.parse(node.right, left.type))
+
+    def _refuse_arithmetic(self, node: ast.expr) -> NoReturn:
+        self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", "numbers have only +, -, *, // and %")
 
     def _joined(self, node: ast.BinOp, left: ir.Expr, type_: SeqType) -> ir.Expr:
         """One sequence after another."""
@@ -51,20 +61,21 @@ class Arithmetic(Operators):
         if not self.env.in_action:
             found = f"a property cannot use `{ast.unparse(node)}`, which may exceed the scope"
             self.source.error(node, found, "join the sequences in an action, or compare their entries")
-        return ir.Concat(type=type_, left=left, right=right, place=self.source.place(node))
+        return ir.Concat(type=type_, left=left, right=right)
 
     def _UnaryOp(self, node: ast.UnaryOp, expected: Type | None) -> ir.Expr:
+        if isinstance(node.op, ast.Not):
+            return ir.Not(type=BOOL, operand=self.parse(node.operand, BOOL))
         if not isinstance(node.op, ast.USub):
-            return super()._UnaryOp(node, expected)
-        place = self.source.place(node)
-        zero = ir.Const(type=INT, value=0, place=place)
-        return ir.Arithmetic(type=INT, operator="-", left=zero, right=self.number(node.operand, self.parse(node.operand)), place=place)
+            self._refuse_arithmetic(node)
+        zero = ir.Const(type=INT, value=0)
+        return ir.Arithmetic(type=INT, operator="-", left=zero, right=self.number(node.operand, self.parse(node.operand)))
 
     def _shifted(self, node: ast.BinOp, of: ir.Expr, operator: str, by: ir.Expr) -> ir.Expr:
         """The element that is a number away from another one."""
-        found: ir.Expr = ir.Shift(type=of.type, of=of, operator=operator, by=by, place=self.source.place(node))
+        found: ir.Expr = ir.Shift(type=of.type, of=of, operator=operator, by=by)
         if isinstance(by, ir.Const) and by.value == 1:
-            found = ir.Neighbour(type=of.type, of=of, by=1 if operator == "+" else -1, place=found.place)
+            found = ir.Neighbour(type=of.type, of=of, by=1 if operator == "+" else -1)
         if not self.env.in_action and ir.may_leave_scope(found) and not ir.may_leave_scope(of, by):
             instead = f"write int({ast.unparse(node.left)}) {operator} {in_sum(node.right)}, a plain number without a bound"
             self.source.error(node, f"a property cannot use `{ast.unparse(node)}`, which may exceed the scope", instead)
@@ -89,7 +100,7 @@ class Arithmetic(Operators):
 
     def _in_ring(self, node: ast.Call, operator: str) -> ir.Expr:
         """`next_in_ring(n)` is `Node(0) + (int(n) + 1) % len(Node)`."""
-        (argument,) = self._one_argument(node, "an element of an ordered sort", f"{ast.unparse(node.func)}(n)")
+        (argument,) = self._plain_arguments(node, 1, "an element of an ordered sort", f"{ast.unparse(node.func)}(n)")
         of, place = self.value(argument), self.source.place(node)
         if not is_ordered(of.type):
             self.source.error(argument, f"values of type {of.type} form no ring", "a ring needs an ordered sort: `class Node(Ordered)`")
@@ -98,30 +109,34 @@ class Arithmetic(Operators):
         return ir.Shift(type=of.type, of=ir.Const(type=of.type, value=0), operator="+", by=wrapped, place=place)
 
     def _len(self, node: ast.Call) -> ir.Expr:
-        (argument,) = self._one_argument(node, "a set, a sequence or a sort", "len(self.votes)")
-        place = self.source.place(node)
-        if isinstance(argument, ast.Name) and argument.id not in self.env.locals and isinstance(self.source.names.get(argument.id), type):
-            sort = type_of_class(self.source, argument, self.source.names[argument.id])
+        (argument,) = self._plain_arguments(node, 1, "a set, a sequence or a sort", "len(self.votes)")
+        if isinstance(cls := self._global(argument), type):
+            sort = type_of_class(self.source, argument, cls)
             if not isinstance(sort, SortType):
                 self.source.error(argument, f"`len` cannot count `{sort}`", "write the len of a set, a sequence or a sort")
-            return ir.SortSize(type=INT, of=sort, place=place)
+            return ir.SortSize(type=INT, of=sort)
         of = self.value(argument)
         if not isinstance(of.type, (SetType, SeqType, WindowType)):
             self.source.error(argument, f"`{ast.unparse(argument)}` has type {of.type}, so it has no length", "write the len of a set, a sequence or a sort")
-        return ir.Size(type=INT, of=of, place=place)
+        return ir.Size(type=INT, of=of)
 
     def _int(self, node: ast.Call) -> ir.Expr:
-        (argument,) = self._one_argument(node, "an element of an ordered sort", "int(self.term[n])")
+        (argument,) = self._plain_arguments(node, 1, "an element of an ordered sort", "int(self.term[n])")
         return self.number(argument, self.parse(argument))
 
-    def _one_argument(self, node: ast.Call, what: str, example: str) -> list[ast.expr]:
-        if len(node.args) != 1 or node.keywords:
-            given = count(len(node.args) + len(node.keywords), "argument")
-            self.source.error(node, f"`{ast.unparse(node.func)}` takes {what}, got {given}", f"write {example}")
+    def _plain_arguments(self, node: ast.Call, number: int, what: str, example: str) -> list[ast.expr]:
+        """The arguments of a function that takes a fixed number of them, by position."""
+        if len(node.args) != number or node.keywords:
+            self.source.error(node, f"`{ast.unparse(node.func)}` takes {what}, got {self._given(node)}", f"write {example}")
         return node.args
+
+    @staticmethod
+    def _given(node: ast.Call) -> str:
+        """How many arguments a call has."""
+        return count(len(node.args) + len(node.keywords), "argument")
 
     def _sum(self, node: ast.Call, generator: ast.GeneratorExp) -> ir.Expr:
         with self.env.inner():
             binders = self.binders(generator.generators)
             body = self.number(generator.elt, self.parse(generator.elt))
-        return ir.Total(type=INT, binders=binders, body=body, place=self.source.place(node))
+        return ir.Total(type=INT, binders=binders, body=body)

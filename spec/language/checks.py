@@ -15,18 +15,18 @@ def check_protocol(protocol: ir.ProtocolIR) -> None:
     for item in ir.walk_all((*protocol.init.parameters, *protocol.init.body)):
         if isinstance(item, ir.Read):
             if protocol.variable(item.variable).channels:
-                _refuse(item.place, f"`init` cannot use the channels `{item.variable}`, which are empty at first", "send in an action")
-            _refuse(item.place, f"`init` cannot read `self.{item.variable}`", "write the initial value itself")
+                raise item.place.error(f"`init` cannot use the channels `{item.variable}`, which are empty at first; send in an action")
+            raise item.place.error(f"`init` cannot read `self.{item.variable}`; write the initial value itself")
     assigned = _assigned(protocol.init.body)
     if unset := [v for v in protocol.variables if v.name not in assigned]:
         message = "`init` does not set the variable `{0}`; add `self.{0} = ...` to it, outside any `if`"
-        raise SpecError.of(SpecError(message.format(v.name), v.place.file, v.place.line, v.place.column) for v in unset)
+        raise SpecError.of(v.place.error(message.format(v.name)) for v in unset)
     history = {v.name for v in protocol.variables if v.kind == "history"}
     if history:
         for action in protocol.actions:
             for binder in action.parameters:
                 if found := _reads(binder.domain, history, set()):
-                    _refuse(action.place, f"the parameter `{binder.name}` is taken from the history variable `{found}`", _ACTIONS)
+                    raise action.place.error(f"the parameter `{binder.name}` is taken from the history variable `{found}`; {_ACTIONS}")
             _check_history(action.body, history, ghost=False, tainted=set())
 
 
@@ -42,10 +42,6 @@ def _assigned(body: tuple[ir.Statement, ...]) -> set[str]:
             case ir.Perform(procedure=procedure):
                 found |= _assigned(procedure.body)
     return found
-
-
-def _refuse(place: ir.Place, found: str, instead: str) -> None:
-    raise SpecError(f"{found}; {instead}", place.file, place.line, place.column)
 
 
 def _named(found: str) -> str:
@@ -73,11 +69,11 @@ def _check_history(body: tuple[ir.Statement, ...], history: set[str], ghost: boo
             case ir.Require(condition=condition):
                 found = _reads(condition, history, tainted)
                 if found or ghost:
-                    _refuse(statement.place, f"this guard depends on history{_named(found)}", _ACTIONS)
+                    raise statement.place.error(f"this guard depends on history{_named(found)}; {_ACTIONS}")
             case ir.Store(variable=variable) | ir.Insert(variable=variable) | ir.Remove(variable=variable):
                 found = _reads(statement, history, tainted)
                 if variable not in history and (found or ghost):
-                    _refuse(statement.place, f"the new value of `{variable}` depends on history{_named(found)}", _ACTIONS)
+                    raise statement.place.error(f"the new value of `{variable}` depends on history{_named(found)}; {_ACTIONS}")
             case ir.If(condition=condition, then=then, otherwise=otherwise):
                 inner = ghost or bool(_reads(condition, history, tainted))
                 _check_history(then, history, inner, set(tainted))
@@ -89,11 +85,11 @@ def _check_history(body: tuple[ir.Statement, ...], history: set[str], ghost: boo
                 _check_history(procedure.body, history, ghost, inner_tainted)
 
 
-def where_turns_meet(binder: str, body: tuple[ir.Statement, ...]) -> str | None:
-    """A variable in which one turn of a loop may see or undo what another does: the order of the turns would matter, and tell elements apart.
+def order_dependent(binder: str, body: tuple[ir.Statement, ...]) -> str | None:
+    """A variable that makes the result of a loop depend on the order of its iterations; None if there is none.
 
-    None where there is none: each variable that the loop changes only gains members, or only loses some, and is not read; or all
-    that the loop reads and changes of it has the turn's own element at one place of the key.
+    A variable is harmless if the loop only reads it, only adds members, or only removes members. It is also harmless if every access
+    has the loop's element at the same position of the key.
     """
     changes: dict[str, set[type[object]]] = {}
     places: dict[str, set[int]] = {}
@@ -107,7 +103,7 @@ def where_turns_meet(binder: str, body: tuple[ir.Statement, ...]) -> str | None:
 
 
 def accesses(nodes: tuple[object, ...], own: frozenset[str]) -> Iterator[tuple[ir.Read | ir.Store | ir.Insert | ir.Remove, set[int]]]:
-    """What reads and changes variables, each with the places of its key at which a name of the turn's own element stands."""
+    """All reads and writes of variables. Each has the positions in its key that hold the loop's element, whose names are `own`."""
     for item in (found for node in nodes for found in ir.walk(node, into_helpers=False)):
         match item:
             case ir.Read(keys=keys) | ir.Store(keys=keys) | ir.Insert(keys=keys) | ir.Remove(keys=keys):

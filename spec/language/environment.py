@@ -12,10 +12,16 @@ from spec.language.types import Type
 
 
 class Environment:
-    """What is in force: locals with types, Options known not to be None, which name is the state (`self`) and which the next (`after`)."""
+    """The local names with their types, and the Options that are known not to be None.
 
-    def __init__(self, states: dict[str, bool], in_action: bool) -> None:
-        self.states, self.in_action = states, in_action
+    Attributes:
+        states: The names of states: False for the present one (`self`), True for the next one (`after`).
+        in_action: Whether an expression may leave the scope.
+        writable: Whether a statement may change variables.
+    """
+
+    def __init__(self, states: dict[str, bool], in_action: bool, writable: bool = False) -> None:
+        self.states, self.in_action, self.writable = states, in_action, writable
         self.locals: dict[str, tuple[str, Type]] = {}
         self.known: Known = frozenset()
         self.taken: dict[str, int] = {}

@@ -7,7 +7,7 @@ import inspect
 from typing import NoReturn
 
 from spec.language import ir, values
-from spec.language.annotations import record_type, type_of_class
+from spec.language.annotations import type_of_class
 from spec.language.arithmetic import Arithmetic
 from spec.language.errors import nearest_or
 from spec.language.operators import in_sum, map_form
@@ -39,7 +39,6 @@ class ExpressionParser(Arithmetic):
         if isinstance(node.func, ast.Attribute):
             return self._method(node, node.func)
         function = self._global(node.func)
-        place = self.source.place(node)
         if function in (all, any):
             return self._quantifier(node, "all" if function is all else "any")
         if function in (min, max):
@@ -59,9 +58,8 @@ class ExpressionParser(Arithmetic):
         if function is values.is_majority:
             return self._is_majority(node)
         if function is values.in_force:
-            if len(node.args) != 1 or node.keywords:
-                self.source.error(node, f"`in_force` takes one rule, got {self._given(node)}", 'write in_force("vote once per term")')
-            return ir.InForce(type=BOOL, rule=self.definitions.rule(self.source, node.args[0]), place=place)
+            (rule,) = self._plain_arguments(node, 1, "one rule", 'in_force("vote once per term")')
+            return ir.InForce(type=BOOL, rule=self.definitions.rule(self.source, rule))
         if function is frozenset:
             return self._set_call(node, expected)
         if function is values.Map:
@@ -70,7 +68,7 @@ class ExpressionParser(Arithmetic):
             return self._construct(node, function)
         if inspect.isfunction(function) and not function.__module__.startswith("spec.language"):
             return self._helper(node, self.definitions.function(function), primed=False)
-        mends = {
+        fixes = {
             "set": "write Set() or Set({a, b})",
             "dict": "write Map({k: value for k in Node})",
             "list": "write Seq.empty(Index), then .append(entry)",
@@ -79,28 +77,19 @@ class ExpressionParser(Arithmetic):
         }
         called, known = ast.unparse(node.func), ("all", "any", "min", "max", "len", "sum", "first", "is_quorum", "is_majority", "in_force")
         instead = nearest_or(called, known, f"call a method of the protocol, or {', '.join(known)}")
-        self.source.error(node, f"a spec cannot call `{called}`", mends.get(called, instead))
-
-    @staticmethod
-    def _given(node: ast.Call) -> str:
-        """How many arguments a call has."""
-        return count(len(node.args) + len(node.keywords), "argument")
+        self.source.error(node, f"a spec cannot call `{called}`", fixes.get(called, instead))
 
     def _is_quorum(self, node: ast.Call) -> ir.Expr:
-        if len(node.args) != 2 or node.keywords:
-            self.source.error(node, f"`is_quorum` takes a set and its sort, got {self._given(node)}", "write is_quorum(members, Node)")
-        sort = self.quorum_sort(node.args[1])
-        return ir.IsQuorum(type=BOOL, members=self.parse(node.args[0], SetType(sort)), sort=sort, place=self.source.place(node))
+        members, of = self._plain_arguments(node, 2, "a set and its sort", "is_quorum(members, Node)")
+        sort = self.quorum_sort(of)
+        return ir.IsQuorum(type=BOOL, members=self.parse(members, SetType(sort)), sort=sort)
 
     def _is_majority(self, node: ast.Call) -> ir.Expr:
-        if len(node.args) != 2 or node.keywords:
-            self.source.error(node, f"`is_majority` takes two sets, got {self._given(node)}", "write is_majority(members, of)")
-        of = self.parse(node.args[1])
+        members, whole = self._plain_arguments(node, 2, "two sets", "is_majority(members, of)")
+        of = self.parse(whole)
         if not isinstance(of.type, SetType) or not isinstance(of.type.of, SortType) or of.type.of.ordered:
-            self.source.error(
-                node.args[1], f"`{ast.unparse(node.args[1])}` has type {of.type}", "`is_majority` needs a set of elements of an unordered sort here"
-            )
-        return ir.IsMajority(type=BOOL, members=self.parse(node.args[0], of.type), of=of, place=self.source.place(node))
+            self.source.error(whole, f"`{ast.unparse(whole)}` has type {of.type}", "`is_majority` needs a set of elements of an unordered sort here")
+        return ir.IsMajority(type=BOOL, members=self.parse(members, of.type), of=of)
 
     def _generator(self, node: ast.Call) -> ast.GeneratorExp:
         """The `for` inside a call. `max(s)` stands for `max(x for x in s)`."""
@@ -119,20 +108,18 @@ class ExpressionParser(Arithmetic):
         with self.env.inner():
             binders = self.binders(generator.generators)
             body = self.parse(generator.elt, BOOL)
-        return ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body, place=self.source.place(node))
+        return ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body)
 
     def _first(self, node: ast.Call) -> ir.Expr:
         generator = self._generator(node)
         with self.env.inner():
             (binder, *more) = self.binders(generator.generators)
             same = isinstance(generator.elt, ast.Name) and self.env.locals.get(generator.elt.id, ("",))[0] == binder.name
-        ordered = isinstance(binder.type, SortType) and binder.type.ordered
-        if more or not same or not ordered or binder.name in self.env.entries:
+        if more or not same or not is_ordered(binder.type) or binder.name in self.env.entries:
             self.source.error(node, "`first` finds the least element of an ordered sort, and nothing else", _FIRST)
-        return ir.First(type=OptionType(binder.type), binder=binder, place=self.source.place(node))
+        return ir.First(type=OptionType(binder.type), binder=binder)
 
     def _extremum(self, node: ast.Call, operator: str) -> ir.Expr:
-        place = self.source.place(node)
         if node.keywords:
             self.source.error(node, f"`{operator}` takes no `{node.keywords[0].arg}`", f"write {operator}(...) if any(...) else value, where there may be none")
         if len(node.args) == 1:
@@ -143,15 +130,12 @@ class ExpressionParser(Arithmetic):
                 # Python returns a single None without comparing it.
                 body = self.coerce(generator.elt, body, body.type.of) if isinstance(body.type, OptionType) else body
             self._check_order(node, operator, body.type)
-            return ir.ExtremumOver(type=body.type, operator=operator, binders=binders, body=body, place=place)
-        if len(node.args) != 2:
-            self.source.error(
-                node, f"`{operator}` takes two values, got {self._given(node)}", f"write {operator}(a, b), or {operator}(self.term[n] for n in Node)"
-            )
-        left, right = map(self._unwrapped, self._alike(node.args[0], node.args[1], None))
-        self._shown_before(node.args[0], left, right)
+            return ir.ExtremumOver(type=body.type, operator=operator, binders=binders, body=body)
+        a, b = self._plain_arguments(node, 2, "two values", f"{operator}(a, b), or {operator}(self.term[n] for n in Node)")
+        left, right = map(self._unwrapped, self._alike(a, b, None))
+        self._shown_before(a, left, right)
         self._check_order(node, operator, left.type)
-        return ir.Extremum(type=left.type, operator=operator, left=left, right=right, place=place)
+        return ir.Extremum(type=left.type, operator=operator, left=left, right=right)
 
     def _check_order(self, node: ast.Call, operator: str, type_: Type) -> None:
         if type_ != INT and not is_ordered(type_):
@@ -162,11 +146,11 @@ class ExpressionParser(Arithmetic):
             self.source.error(node, f"`Set` takes one set, got {self._given(node)}", "write Set({a, b}), or Set() for the empty set")
         if not node.args:
             type_ = expected if isinstance(expected, SetType) else SetType(NoneType())
-            return ir.SetExpr(type=type_, elements=(), place=self.source.place(node))
+            return ir.SetExpr(type=type_, elements=())
         if isinstance(self._global(node.args[0]), type):
             domain, of = self.domain(node.args[0])
             each = ir.Name(type=of, name=self.env.unique("each"))
-            return ir.SetComprehension(type=SetType(of), element=each, binders=(ir.Binder(each.name, of, domain),), place=self.source.place(node))
+            return ir.SetComprehension(type=SetType(of), element=each, binders=(ir.Binder(each.name, of, domain),))
         found = self.parse(node.args[0], expected if isinstance(expected, SetType) else None)
         if not isinstance(found.type, SetType):
             text = ast.unparse(node.args[0])
@@ -187,19 +171,19 @@ class ExpressionParser(Arithmetic):
         if names != [b.name for b in binders] or not total:
             self.source.error(node, "a map needs a value for every element of its key's sort", f"write {map_form(expected)}, without `if`")
         type_ = MapType(tuple(b.type for b in binders), value.type)  # type: ignore[misc]  # sort domains checked above
-        return ir.MapComprehension(type=type_, binders=binders, value=value, place=self.source.place(node))
+        return ir.MapComprehension(type=type_, binders=binders, value=value)
 
     def _construct(self, node: ast.Call, cls: type) -> ir.Expr:
         type_ = type_of_class(self.source, node, cls)
         place = self.source.place(node)
         if isinstance(type_, RecordType):
-            return self._record(node, record_type(cls), place)
+            return self._record(node, type_)
         if isinstance(type_, EnumType):
             self.source.error(node, f"`{ast.unparse(node)}` does not name a member of {type_}", f"write {type_}.{type_.members[0]}")
         if not (isinstance(type_, SortType) and type_.ordered):
             found = f"a spec cannot name the element `{ast.unparse(node)}`"
             self.source.error(node, found, f"the elements of {type_} are interchangeable: use a parameter or a variable")
-        (argument,) = self._one_argument(node, "one number", f"{type_}(0)")
+        (argument,) = self._plain_arguments(node, 1, "one number", f"{type_}(0)")
         number = self.written_number(argument)
         if number is None and isinstance(constant := self.parse(argument), ir.Constant):
             self.definitions.named_elements.append(ir.Constant(type=type_, name=constant.name, place=place))
@@ -209,7 +193,7 @@ class ExpressionParser(Arithmetic):
             self.source.error(node, f"`{ast.unparse(node)}` does not name an element by its number", f"write {text}")
         return self.definitions.element(type_, number, place)
 
-    def _record(self, node: ast.Call, type_: RecordType, place: ir.Place) -> ir.Expr:
+    def _record(self, node: ast.Call, type_: RecordType) -> ir.Expr:
         names = [name for name, _ in type_.fields]
         given = dict(zip(names, node.args, strict=False))
         given.update({k.arg: k.value for k in node.keywords if k.arg})
@@ -223,7 +207,7 @@ class ExpressionParser(Arithmetic):
             self.source.error(
                 node, f"the fields stand in another order than in {type_}, and this order matters here", f"write them in the order {', '.join(names)}"
             )
-        return ir.RecordExpr(type=type_, fields=fields, place=place)
+        return ir.RecordExpr(type=type_, fields=fields)
 
     def _method(self, node: ast.Call, func: ast.Attribute) -> ir.Expr:
         owner = func.value
@@ -232,7 +216,7 @@ class ExpressionParser(Arithmetic):
                 helper = self.definitions.method(self.source, node, func.attr)
                 return self._helper(node, helper, primed=self.env.states[owner.id])
             if self.source.names.get(owner.id) is values.Seq and func.attr == "empty":
-                return self._empty(node)
+                self.source.error(node, "this empty sequence does not say what it holds", "assign it to a variable or a record's field, whose type says it")
         if func.attr in ("send", "receive") and isinstance(owner, ast.Subscript) and are_channels(self.parse(owner.value).type):
             owner = owner.value
         sequence = self.value(owner)
@@ -250,25 +234,21 @@ class ExpressionParser(Arithmetic):
         instead = f"in an action, write {name}.send({keys}, message) or m = {name}.receive({keys}) on a line of its own"
         self.source.error(node, f"`{ast.unparse(node)}` is not allowed here", instead)
 
-    def _empty(self, node: ast.Call) -> ir.Expr:
-        self.source.error(node, "this empty sequence does not say what it holds", "assign it to a variable or a record's field, whose type says it")
-
     def _sequence_operation(self, node: ast.Call, name: str, sequence: ir.Expr, type_: SeqType) -> ir.Expr:
-        place = self.source.place(node)
         window = WindowType(type_.index, type_.of)
         match name, node.args:
             case "append", [entry]:
                 if not self.env.in_action:
                     self.source.error(node, "a property cannot use `.append(...)`, which may exceed the scope", "append in an action")
-                return ir.Append(type=type_, sequence=sequence, entry=self.kept(entry, type_.of), place=place)
+                return ir.Append(type=type_, sequence=sequence, entry=self.kept(entry, type_.of))
             case "window", [after, last]:
-                return ir.Slice(type=window, sequence=sequence, after=self.parse(after, type_.index), last=self.parse(last, type_.index), place=place)
+                return ir.Slice(type=window, sequence=sequence, after=self.parse(after, type_.index), last=self.parse(last, type_.index))
             case "part", [first, last]:
-                return ir.Part(type=type_, sequence=sequence, first=self.position(first, type_.index), last=self.position(last, type_.index), place=place)
+                return ir.Part(type=type_, sequence=sequence, first=self.position(first, type_.index), last=self.position(last, type_.index))
             case "splice", [at, other]:
-                return ir.Splice(type=type_, sequence=sequence, at=self.parse(at, type_.index), window=self.parse(other, window), place=place)
+                return ir.Splice(type=type_, sequence=sequence, at=self.parse(at, type_.index), window=self.parse(other, window))
             case "extend", [other]:
-                return ir.Extend(type=type_, sequence=sequence, window=self.parse(other, window), place=place)
+                return ir.Extend(type=type_, sequence=sequence, window=self.parse(other, window))
             case _:
                 self.source.error(
                     node,
@@ -282,9 +262,7 @@ class ExpressionParser(Arithmetic):
         if not self.env.in_action and ir.may_leave_scope(helper.body):
             instead = "let it return a plain number, as in `-> int` and int(x) + 1"
             self.source.error(node, f"a property cannot call `{helper.name}`, which may exceed the scope", instead)
-        return ir.Call(
-            type=helper.body.type, helper=helper, arguments=self.arguments(node, helper.name, helper.parameters), primed=primed, place=self.source.place(node)
-        )
+        return ir.Call(type=helper.body.type, helper=helper, arguments=self.arguments(node, helper.name, helper.parameters), primed=primed)
 
     def arguments(self, node: ast.Call, name: str, parameters: tuple[tuple[str, Type], ...]) -> tuple[ir.Expr, ...]:
         """The arguments of a helper's call, in the order of its parameters."""

@@ -37,7 +37,7 @@ def after(statements: Iterable[ir.Statement], known: Known) -> Known:
             case ir.Let(name=name, value=value) if value in known:
                 known |= {ir.Name(type=value.type, name=name)}
             case _:
-                known = unless_read(known, {x.variable for x in ir.walk(statement) if isinstance(x, (ir.Store, ir.Insert, ir.Remove))})
+                known = unless_read(known, ir.written(statement))
     return known
 
 

@@ -8,7 +8,7 @@ import inspect
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import Any, NoReturn
+from typing import Any
 
 from spec.language import ir
 from spec.language.annotations import is_constant, read_type, read_value_type, read_variable
@@ -17,9 +17,9 @@ from spec.language.channels import add_faults
 from spec.language.checks import check_protocol
 from spec.language.environment import Environment
 from spec.language.errors import SpecError, nearest_or
-from spec.language.source import Source, docstring
+from spec.language.source import Source, docstring, without_docstring
 from spec.language.statements import BodyParser
-from spec.language.types import BOOL, EnumType, SetType, SortType, Type, sorts_of
+from spec.language.types import BOOL, EnumType, SetType, SortType, Type, closure
 from spec.language.values import rule_id
 
 _INSTANCE_NAMES = frozenset({"context", "deadlock", "quorum_systems", "scope", "without"})
@@ -101,19 +101,19 @@ class Definitions:
     def _parse_helper(self, source: Source, tree: ast.FunctionDef, method: bool) -> ir.Helper | ir.Procedure:
         check_signature(source, tree, method)
         arguments = tree.args.args
-        env = Environment({arguments[0].arg: False} if method else {}, in_action=True)
+        is_procedure = isinstance(tree.returns, ast.Constant) and tree.returns.value is None
+        env = Environment({arguments[0].arg: False} if method else {}, in_action=True, writable=is_procedure)
         parameters = []
         for argument in arguments[1 if method else 0 :]:
             type_ = read_value_type(source, _annotation(source, argument))
             parameters.append((env.bind(argument.arg, type_), type_))
-        returns = tree.returns
         doc, place = docstring(tree), source.place(tree)
-        if returns is None:
+        if tree.returns is None:
             source.error(tree, f"`{tree.name}` does not say what it returns", "add `-> bool` or another type, or `-> None` if it changes variables")
-        if isinstance(returns, ast.Constant) and returns.value is None:
-            body = BodyParser(source, self, env, writable=True).block(tree.body)
+        if is_procedure:
+            body = BodyParser(source, self, env).block(tree.body)
             return ir.Procedure(tree.name, tuple(parameters), body, doc, place)
-        expression = BodyParser(source, self, env, writable=False).value_body(tree.body, read_value_type(source, returns), tree)
+        expression = BodyParser(source, self, env).value_body(tree.body, read_value_type(source, tree.returns), tree)
         return ir.Helper(tree.name, tuple(parameters), expression, doc, place)
 
 
@@ -209,7 +209,7 @@ def parse_protocol(cls: type, base: type) -> ir.ProtocolIR:
     found = ir.ProtocolIR(
         name=cls.__name__,
         doc=docstring(tree),
-        sorts=_sorts(variables, (init, *actions), properties),
+        sorts=_sorts(*variables, init, *actions, *properties),
         variables=variables,
         constants=tuple(definitions.constants.items()),
         init=replace(init, body=(*(_emptied(v) for v in variables if v.channels), *init.body)),
@@ -232,19 +232,11 @@ def _emptied(channels: ir.Variable) -> ir.Statement:
     return ir.Store(variable=channels.name, keys=(), value=empty, place=channels.place)
 
 
-def _sorts(variables: tuple[ir.Variable, ...], actions: tuple[ir.Action, ...], properties: list[ir.Property]) -> tuple[SortType, ...]:
-    """All sorts that variables, actions and properties mention, by name."""
-    mentioned: set[SortType] = set()
-    for variable in variables:
-        mentioned |= sorts_of(variable.type)
-    for act in actions:
-        for binder in act.parameters:
-            mentioned |= sorts_of(binder.type)
-    bodies = [s for act in actions for s in act.body] + properties
-    for item in ir.walk_all(tuple(bodies)):
-        if isinstance(item, (ir.Expr, ir.Binder)):
-            mentioned |= sorts_of(item.of if isinstance(item, ir.SortSize) else item.type)
-    return tuple(sorted(mentioned, key=lambda s: s.name))
+def _sorts(*definitions: ir.Variable | ir.Action | ir.Property) -> tuple[SortType, ...]:
+    """All sorts that some definitions mention, by name."""
+    typed = (item for item in ir.walk_all(definitions) if isinstance(item, (ir.Variable, ir.Expr, ir.Binder)))
+    types = {item.of if isinstance(item, ir.SortSize) else item.type for item in typed}
+    return tuple(sorted((t for t in closure(types) if isinstance(t, SortType)), key=lambda s: s.name))
 
 
 def _collect(source: Source, name: str, definitions: Definitions, reserved: frozenset[str]) -> None:
@@ -300,7 +292,7 @@ def _action(definitions: Definitions, source: Source, tree: ast.FunctionDef) -> 
     arguments = tree.args.args
     if tree.returns is not None and ast.unparse(tree.returns) != "None":
         source.error(tree.returns, f"the action `{tree.name}` returns {ast.unparse(tree.returns)}", "an action returns nothing: write `-> None`")
-    env = Environment({arguments[0].arg: False}, in_action=True)
+    env = Environment({arguments[0].arg: False}, in_action=True, writable=True)
     annotated = [(a.arg, _annotation(source, a)) for a in arguments[1:]]
     types = [_parameter_type(source, node) for _, node in annotated]
     names = [env.bind(name, type_) for (name, _), (type_, _) in zip(annotated, types, strict=True)]
@@ -337,13 +329,13 @@ def _lane_sort(source: Source, tree: ast.FunctionDef) -> SortType:
 
 
 def _body(definitions: Definitions, source: Source, tree: ast.FunctionDef, env: Environment) -> list[ir.Statement]:
-    """An action's statements; one that calls `super().itself(...)` adds to the action of the class above what concerns its own class."""
-    statements = [s for s in tree.body if not (isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))]
+    """An action's statements. A call of `super()` stands for the statements of the same action in the base class."""
+    statements = without_docstring(tree.body)
     parameters = [a.arg for a in tree.args.args[1:]]
     call = f"super().{tree.name}({', '.join(parameters)})"
     above = definitions.extended.get(tree)
     at = next((i for i, s in enumerate(statements) if ast.unparse(s) == call), None)
-    parser = BodyParser(source, definitions, env, writable=True)
+    parser = BodyParser(source, definitions, env)
     if at is None:
         if above is not None and decoration(above[1]) in ("action", "init") and tree not in definitions.replacing:
             source.error(
@@ -361,7 +353,7 @@ def _body(definitions: Definitions, source: Source, tree: ast.FunctionDef, env: 
     inherited = _body(definitions, *above, env)
     # The guards come first, so that a local may rely on them as it does under CPython, where the step is undone.
     guards = next((i for i, s in enumerate(inherited) if not isinstance(s, ir.Require)), len(inherited))
-    with env.inner(frozenset()):
+    with env.inner():
         before = parser.statements(statements[:at])
         added = parser.statements(statements[at + 1 :])
     _check_extension(definitions, source, tree, before, added)
@@ -376,18 +368,14 @@ def _check_extension(definitions: Definitions, source: Source, tree: ast.Functio
     name, replacing = tree.name, tree in definitions.replacing
     for statement in before:
         if not isinstance(statement, ir.Let):
-            _refuse_extension(statement, f"`{name}` changes a variable or adds a guard before it calls super()", "move this line below the call")
+            raise statement.place.error(f"`{name}` changes a variable or adds a guard before it calls super(); move this line below the call")
     for item in () if replacing else ir.walk_all(tuple(added)):
         if isinstance(item, ir.Require):
-            _refuse_extension(item, f"`{name}` adds a guard to the action of the base class", _EXTENSION)
+            raise item.place.error(f"`{name}` adds a guard to the action of the base class; {_EXTENSION}")
         if isinstance(item, (ir.Store, ir.Insert, ir.Remove)) and definitions.variables[item.variable].kind != "history":
             if definitions.owners[item.variable] is source:
                 continue
-            _refuse_extension(item, f"`{name}` sets `{item.variable}`, a variable of the base class", _EXTENSION)
-
-
-def _refuse_extension(statement: ir.Statement, found: str, instead: str) -> NoReturn:
-    raise SpecError(f"{found}; {instead}", statement.place.file, statement.place.line, statement.place.column)
+            raise item.place.error(f"`{name}` sets `{item.variable}`, a variable of the base class; {_EXTENSION}")
 
 
 def _parameter_type(source: Source, node: ast.expr) -> tuple[Type, ir.Domain | None]:
@@ -410,16 +398,11 @@ def _membership_domain(body: list[ir.Statement], name: str, earlier: list[str]) 
     for i, statement in enumerate(body):
         if not isinstance(statement, ir.Require):
             return None
-        test = statement.condition
-        if (
-            isinstance(test, ir.Member)
-            and isinstance(test.element, ir.Name)
-            and test.element.name == name
-            and isinstance(test.set, ir.Read)
-            and not statement.rule
-        ) and all(isinstance(key, ir.Name) and key.name in earlier for key in test.set.keys):
-            del body[i]
-            return ir.SetDomain(test.set)
+        match statement.condition:
+            case ir.Member(element=ir.Name(name=element), set=ir.Read() as members) if element == name and not statement.rule:
+                if all(isinstance(key, ir.Name) and key.name in earlier for key in members.keys):
+                    del body[i]
+                    return ir.SetDomain(members)
     return None
 
 
@@ -433,7 +416,7 @@ def _property(definitions: Definitions, source: Source, tree: ast.FunctionDef, k
     if tree.returns is not None and ast.unparse(tree.returns) != "bool":
         source.error(tree.returns, f"{called} returns {ast.unparse(tree.returns)}", "a property is true or false: write `-> bool`")
     env = Environment({name: i == 1 for i, name in enumerate(names)}, in_action=False)
-    body = BodyParser(source, definitions, env, writable=False).value_body(tree.body, BOOL, tree)
+    body = BodyParser(source, definitions, env).value_body(tree.body, BOOL, tree)
     topic = _topic(source, tree) if kind == "lemma" else ""
     return ir.Property(tree.name, "invariant" if kind == "lemma" else kind, on_step, body, docstring(tree), source.place(tree), topic)
 
@@ -452,8 +435,8 @@ def _temporal(definitions: Definitions, source: Source, tree: ast.FunctionDef, k
         parameters.append(ir.Binder(env.bind(argument.arg, type_), type_, domain))
 
     def condition(statements: list[ast.stmt]) -> ir.Expr:
-        with env.inner(frozenset()):
-            return BodyParser(source, definitions, env, writable=False).value_body(statements, BOOL, tree)
+        with env.inner():
+            return BodyParser(source, definitions, env).value_body(statements, BOOL, tree)
 
     premise = condition(_side(source, tree, 0)) if kind == "leads_to" else None
     body = condition(tree.body if premise is None else _side(source, tree, 1))
@@ -484,22 +467,23 @@ def _refinement(definitions: Definitions, source: Source, tree: ast.FunctionDef)
     decorator = tree.decorator_list[0]
     if not (isinstance(decorator, ast.Call) and len(decorator.args) == 1 and isinstance(decorator.args[0], ast.Name)):
         source.error(tree, "`@refines` does not name a protocol", "write @refines(Voting)")
-    target = source.names.get(decorator.args[0].id)
+    abstract = decorator.args[0].id
+    target = source.names.get(abstract)
     target_ir: ir.ProtocolIR | None = getattr(target, "ir", None)
     if not isinstance(target, type) or target_ir is None:
-        source.error(decorator, f"`{decorator.args[0].id}` is not a protocol", "name the protocol that this one refines, and import it")
+        source.error(decorator, f"`{abstract}` is not a protocol", "name the protocol that this one refines, and import it")
     check_signature(source, tree)
     if len(tree.args.args) != 1:
         source.error(tree, f"the refinement mapping `{tree.name}` has more parameters than self", "remove them")
     env = Environment({tree.args.args[0].arg: False}, in_action=False)
-    parser = BodyParser(source, definitions, env, writable=False)
-    statement, *more = [n for n in tree.body if not (isinstance(n, ast.Expr) and isinstance(n.value, ast.Constant))] or tree.body
+    parser = BodyParser(source, definitions, env)
+    statement, *more = without_docstring(tree.body) or tree.body
     call = statement.value if isinstance(statement, ast.Return) and not more else None
-    if not (isinstance(call, ast.Call) and ast.unparse(call.func) == f"{decorator.args[0].id}.state_of" and not call.args):
+    if not (isinstance(call, ast.Call) and ast.unparse(call.func) == f"{abstract}.state_of" and not call.args):
         source.error(
             statement,
-            f"a refinement mapping is one line that returns a state of {decorator.args[0].id}",
-            f"write `return {decorator.args[0].id}.state_of(x=...)`, with every variable of {decorator.args[0].id}",
+            f"a refinement mapping is one line that returns a state of {abstract}",
+            f"write `return {abstract}.state_of(x=...)`, with every variable of {abstract}",
         )
     given = {k.arg: k.value for k in call.keywords if k.arg}
     wanted = {v.name: v.type for v in target_ir.variables}

@@ -7,6 +7,7 @@ import itertools
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, ClassVar, Self, TypeVar, cast, overload
 
@@ -205,8 +206,7 @@ class Protocol:
         cls.ir = parse_protocol(cls, Protocol)
         for name, _ in cls.ir.constants:
             if name in cls.sort_names():
-                place = cls.ir.place
-                raise SpecError(f"the scope would have a sort and a constant called `{name}`; rename one of the two", place.file, place.line, place.column)
+                raise cls.ir.place.error(f"the scope would have a sort and a constant called `{name}`; rename one of the two")
             setattr(cls, name, _constant(name))
 
     def __init__(
@@ -230,7 +230,7 @@ class Protocol:
     @functools.cache
     def _maps_by_action(cls) -> dict[str, frozenset[str]]:
         """For each action, the map variables to whose entries it assigns."""
-        return {a.name: _written_maps(cls.ir, a) for a in cls.ir.actions}
+        return {a.name: frozenset(name for name in tree.written(a) if cls.ir.variable(name).keys) for a in cls.ir.actions}
 
     @classmethod
     def sort_names(cls) -> dict[str, SortType]:
@@ -304,16 +304,11 @@ class Protocol:
 
     def initial_states(self) -> list[State]:
         """All initial states, in the order of init's parameters."""
-        found: list[State] = []
-        blank = State((), ())
-        for step in self.choices(self.ir.init, blank):
-            try:
-                state = self.initial_state(*(value for _, value in step.arguments))
-            except NotEnabled:
-                continue
-            if state not in found:
-                found.append(state)
-        return found
+        found = []
+        for step in self.choices(self.ir.init, State((), ())):
+            with suppress(NotEnabled):
+                found.append(self.initial_state(*(value for _, value in step.arguments)))
+        return list(dict.fromkeys(found))
 
     def initial_state(self, *arguments: Any) -> State:
         """The initial state for arguments of init; NotEnabled where a guard of it fails."""
@@ -415,31 +410,3 @@ def _constant(name: str) -> property:
 def sort_option(name: str) -> str:
     """The scope's name of a sort: `DataManager` is `data_manager`."""
     return re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", name).lower()
-
-
-def _written_maps(protocol: tree.ProtocolIR, act: tree.Action) -> frozenset[str]:
-    """The map variables to whose entries an action assigns."""
-    return frozenset(
-        item.variable for item in tree.walk_all(act.body) if isinstance(item, (tree.Store, tree.Insert, tree.Remove)) and protocol.variable(item.variable).keys
-    )
-
-
-__all__ = [
-    "Protocol",
-    "State",
-    "Step",
-    "action",
-    "action_property",
-    "constraint",
-    "eventually",
-    "eventually_always",
-    "infinitely_often",
-    "invariant",
-    "lane",
-    "leads_to",
-    "lemma",
-    "may_end",
-    "refines",
-    "sort_option",
-    "witness",
-]

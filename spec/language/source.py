@@ -69,8 +69,7 @@ class Source:
 
     def error(self, node: ast.AST, found: str, instead: str) -> NoReturn:
         """Refuse a construct: what was found, and what to write instead."""
-        place = self.place(node)
-        raise SpecError(f"{found}; {instead}", place.file, place.line, place.column)
+        raise self.place(node).error(f"{found}; {instead}")
 
 
 def count(number: int, noun: str) -> str:
@@ -81,3 +80,8 @@ def count(number: int, noun: str) -> str:
 def docstring(node: ast.ClassDef | ast.FunctionDef) -> str:
     """A definition's docstring, cleaned, empty if it has none."""
     return inspect.cleandoc(ast.get_docstring(node) or "")
+
+
+def without_docstring(body: list[ast.stmt]) -> list[ast.stmt]:
+    """The statements of a body, without its docstring and other bare literals."""
+    return [s for s in body if not (isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))]

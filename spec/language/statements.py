@@ -5,31 +5,23 @@ from __future__ import annotations
 import ast
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, NoReturn
+from typing import NoReturn
 
 from spec.language import ir, values
-from spec.language.checks import accesses, where_turns_meet
-from spec.language.environment import Environment
+from spec.language.arithmetic import SET_OPERATORS
+from spec.language.checks import accesses, order_dependent
 from spec.language.errors import SpecError, nearest_or
 from spec.language.expressions import ExpressionParser
 from spec.language.narrowing import Known, after, shown, unless_read
 from spec.language.operators import REFERENCE, map_form
-from spec.language.source import Source
+from spec.language.source import without_docstring
 from spec.language.types import BOOL, MapType, NoneType, OptionType, RecordType, SeqType, SetType, Type, are_channels, is_ordered
-
-if TYPE_CHECKING:
-    from spec.language.parser import Definitions
-
 
 _CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")
 
 
 class BodyParser(ExpressionParser):
     """Turns the statements of one definition into IR."""
-
-    def __init__(self, source: Source, definitions: Definitions, env: Environment, writable: bool) -> None:
-        super().__init__(source, definitions, env)
-        self.writable = writable
 
     def block(self, nodes: list[ast.stmt], known: Known = frozenset()) -> tuple[ir.Statement, ...]:
         """A sequence of statements, where `known` is known to begin with; locals defined in it end with it."""
@@ -135,8 +127,7 @@ class BodyParser(ExpressionParser):
     def _call_statement(self, call: ast.Call) -> ir.Statement:
         if self._global(call.func) is values.require:
             return self._require(call)
-        owned = isinstance(call.func, ast.Attribute) and isinstance(call.func.value, ast.Name) and call.func.value.id in self.env.states
-        if owned and isinstance(call.func, ast.Attribute):
+        if isinstance(call.func, ast.Attribute) and ast.unparse(call.func.value) in self.env.states:
             procedure = self.definitions.method(self.source, call, call.func.attr)
             if isinstance(procedure, ir.Helper):
                 self.source.error(call, f"the result of `{procedure.name}` is not used", "use it in a guard or an assignment, or remove the call")
@@ -185,7 +176,7 @@ class BodyParser(ExpressionParser):
             )
         if not owned or not isinstance(base, ast.Attribute):
             self.source.error(target, f"an action cannot assign to `{ast.unparse(target)}`", self._instead_of(target))
-        if not self.writable:
+        if not self.env.writable:
             self.source.error(target, "only an action can change a variable", "assign in an action, or in a method that returns None")
         read = self._variable(base, False)
         if isinstance(read, ir.Constant):
@@ -217,12 +208,12 @@ class BodyParser(ExpressionParser):
     def _augmented(self, node: ast.AugAssign) -> list[ir.Statement]:
         place = self.source.place(node)
         variable, keys, type_ = self._target(node.target)
-        operators: dict[type[ast.operator], str] = {ast.BitOr: "|", ast.Sub: "-", ast.BitAnd: "&"}
-        operator = operators.get(type(node.op))
+        operator = SET_OPERATORS.get(type(node.op))
+        new = ast.copy_location(ast.BinOp(node.target, node.op, node.value), node)
         if is_ordered(type_.of if isinstance(type_, OptionType) else type_) or (isinstance(type_, SeqType) and isinstance(node.op, ast.Add)):
-            return [ir.Store(variable=variable, keys=keys, value=self._after(node, type_), place=place)]
+            return [ir.Store(variable=variable, keys=keys, value=self.parse(new, type_), place=place)]
         if operator is None or not isinstance(type_, SetType):
-            longer = f"{ast.unparse(node.target)} = {ast.unparse(ast.BinOp(node.target, node.op, node.value))}"
+            longer = f"{ast.unparse(node.target)} = {ast.unparse(new)}"
             instead = "a set has |=, -= and &=" if isinstance(type_, SetType) else f"write {longer}"
             self.source.error(node, f"`{ast.unparse(node)}` is not allowed for type {type_}", instead)
         if isinstance(node.value, ast.Set) and operator != "&":
@@ -235,13 +226,6 @@ class BodyParser(ExpressionParser):
         value = ir.SetOperation(type=type_, operator=operator, left=current, right=self.parse(node.value, type_), place=place)
         return [ir.Store(variable=variable, keys=keys, value=value, place=place)]
 
-    def _after(self, node: ast.AugAssign, type_: Type) -> ir.Expr:
-        """The new value in `self.x += 1`."""
-        held = ast.copy_location(ast.parse(ast.unparse(node.target), mode="eval").body, node.target)
-        for part in ast.walk(held):
-            ast.copy_location(part, node.target)
-        return self.parse(ast.copy_location(ast.BinOp(held, node.op, node.value), node), type_)
-
     def _for(self, node: ast.For) -> ir.Statement:
         if not isinstance(node.target, ast.Name) or node.orelse:
             self.source.error(node, "`for` takes a single name, and no `else`", "write one `for` inside the other")
@@ -253,7 +237,7 @@ class BodyParser(ExpressionParser):
             (binder,) = self.binders([generator])
             if not isinstance(binder.domain, ir.SortDomain):
                 self.source.error(node.iter, "a `for` in an action goes through a whole sort", "write `for n in Node:` and an `if` inside it")
-            # An earlier turn may have written to any variable.
+            # An earlier iteration may have written to any variable.
             self.env.known = unless_read(self.env.known, set(self.definitions.variables))
             body = self.block(node.body)
         for item, own in accesses(body, frozenset({binder.name})):
@@ -262,7 +246,7 @@ class BodyParser(ExpressionParser):
                 if isinstance(item.value, (ir.Neighbour, ir.Shift)) and not item.keys:
                     instead = f"add up without a `for`: self.{item.variable} += sum(... for {node.target.id} in {ast.unparse(node.iter)})"
                 self.source.error(node, f"every pass of this `for` sets the same `{item.variable}`", instead)
-        if met := where_turns_meet(binder.name, body):
+        if met := order_dependent(binder.name, body):
             entry = f"use only self.{met}[{node.target.id}] inside it, or " if self.definitions.variables[met].keys else ""
             whole = map_form(self.definitions.variables[met].type) if entry else "..."
             instead = f"{entry}set the whole variable without a `for`: self.{met} = {whole}"
@@ -271,7 +255,7 @@ class BodyParser(ExpressionParser):
 
     def value_body(self, nodes: list[ast.stmt], expected: Type | None, whole: ast.AST) -> ir.Expr:
         """The body of a helper or property: local definitions, `if ...: return`, and a final `return`."""
-        nodes = [n for n in nodes if not (isinstance(n, ast.Expr) and isinstance(n.value, ast.Constant))]
+        nodes = without_docstring(nodes)
         if not nodes:
             self.source.error(whole, "a method that returns a value must end with `return` in every branch", "add `return ...`")
         node, rest = nodes[0], nodes[1:]

@@ -196,15 +196,7 @@ def sorts_of(type_: Type) -> frozenset[SortType]:
 
 def number_of_elements(type_: Type, sizes: Mapping[type, int]) -> int:
     """How many elements a sort, an enumeration or bool has, where sorts have these sizes."""
-    match type_:
-        case SortType(cls=cls):
-            return sizes[cls] + cls.beyond
-        case EnumType(members=members):
-            return len(members)
-        case BoolType():
-            return 2
-        case _:
-            raise AssertionError(type_)
+    return sizes[type_.cls] + type_.cls.beyond if isinstance(type_, SortType) else len(elements_of(type_, sizes))
 
 
 def elements_of(type_: Type, sizes: Mapping[type, int]) -> list[Any]:
