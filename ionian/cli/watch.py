@@ -72,7 +72,7 @@ def _settled(file: Path) -> dict[Path, str]:
 
 
 def _texts(file: Path) -> dict[Path, str]:
-    """The text of a spec, and of all that it imports from its folder and from the folder above. The files need not be valid Python."""
+    """The text of a spec, and of all that it imports from its folder and from the two folders above. The files need not be valid Python."""
     found: dict[Path, str] = {}
     waiting = [file]
     while waiting:
@@ -81,5 +81,5 @@ def _texts(file: Path) -> dict[Path, str]:
             if path not in found:
                 found[path] = path.read_text(encoding="utf-8", errors="replace")
                 modules = re.findall(r"^(?:from|import) +(\w[\w.]*)", found[path], re.MULTILINE)
-                waiting += [folder / f"{module.replace('.', '/')}.py" for module in modules for folder in file.parents[:2]]
+                waiting += [folder / f"{module.replace('.', '/')}.py" for module in modules for folder in file.parents[:3]]
     return found

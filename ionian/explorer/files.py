@@ -24,7 +24,7 @@ from model_check.histories import MODELS, Result, check_history, read_history
 from model_check.traces.validate import check_trace
 from spec.any_raft import AnyRaft
 from spec.deployed_raft import DeployedRaft
-from spec.etcd_raft import EtcdRaft
+from spec.etcd_raft.protocol import EtcdRaft
 from spec.language import IonianError
 from spec.multi_paxos import MultiPaxos
 from spec.paxos import Paxos

@@ -50,7 +50,7 @@ def find_protocol(reference: str) -> type[Protocol]:
 def file_of(reference: str) -> Path:
     """The file of SPEC. It is not read, so it may have errors."""
     where, _ = _located(reference)
-    return where.resolve() if isinstance(where, Path) else Path(spec.__file__).with_name(f"{where.removeprefix('spec.')}.py")
+    return where.resolve() if isinstance(where, Path) else Path(spec.__file__).parents[1] / f"{where.replace('.', '/')}.py"
 
 
 def _located(reference: str) -> tuple[Path | str, str]:
@@ -70,7 +70,8 @@ def _located(reference: str) -> tuple[Path | str, str]:
     if not shipped:
         known = f"the specs are {_joined(SHIPPED)}; for one of your own, write path/to/file.py"
         raise SpecError(f"unknown spec `{reference}`; {known}{did_you_mean(reference, SHIPPED)}")
-    return f"spec.{reference.replace('-', '_')}", ""
+    module = reference.replace("-", "_")
+    return f"spec.{module}.protocol" if Path(spec.__file__).with_name(module).is_dir() else f"spec.{module}", ""
 
 
 _loaded: dict[Path, tuple[bytes, Any]] = {}

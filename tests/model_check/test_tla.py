@@ -21,7 +21,7 @@ from model_check.explore.check import explorer_of
 from model_check.explore.contract import Options
 from model_check.explore.refine import mapping_to, refine
 from model_check.tla import export
-from spec.etcd_raft import EtcdRaft
+from spec.etcd_raft.protocol import EtcdRaft
 from spec.language import Protocol, Scope, SpecError
 from spec.multi_paxos import MultiPaxos
 from spec.paxos import Paxos

@@ -7,8 +7,8 @@ from typing import Any
 
 from model_check.behaviour.run import Run
 from model_check.behaviour.trace import Origin, Trace
-from spec.etcd_raft import EtcdRaft
-from spec.etcd_records import ConfigAt, Kind, KnownCommit, Message, Node, Reached, Slot, Write
+from spec.etcd_raft.protocol import EtcdRaft
+from spec.etcd_raft.records import ConfigAt, Kind, KnownCommit, Message, Node, Reached, Slot, Write
 from spec.language import Scope, Set, State, Step
 from spec.replicated_log import Index
 

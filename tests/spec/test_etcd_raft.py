@@ -1,4 +1,4 @@
-"""`spec/etcd_raft.py`: what must be possible is possible, its spaces are what TLC counts, and what its majorities mean.
+"""`spec/etcd_raft/`: what must be possible is possible, its spaces are what TLC counts, and what its majorities mean.
 
 What each rule prevents stands in `test_etcd_raft_rules.py`.
 """
@@ -15,8 +15,8 @@ sys.path.insert(0, str(Path(__file__).parent))
 from etcd_play import BOUNDS, STAGED, Play, restore, snapshot, snapshot_under_way
 
 from model_check.explore.check import check
-from spec.etcd_raft import EtcdRaft
-from spec.etcd_records import Kind, Node
+from spec.etcd_raft.protocol import EtcdRaft
+from spec.etcd_raft.records import Kind, Node
 from spec.language import Scope, is_majority
 from spec.replicated_log import Index
 

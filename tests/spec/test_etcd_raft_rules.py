@@ -16,8 +16,8 @@ sys.path.insert(0, str(Path(__file__).parent))
 from etcd_play import BOUNDS, Kept, Play, follow, hand_over, handed_over
 
 from model_check.explore.check import check
-from spec.etcd_raft import EtcdRaft
-from spec.etcd_records import Kind
+from spec.etcd_raft.protocol import EtcdRaft
+from spec.etcd_raft.records import Kind
 from spec.replicated_log import Index
 
 Scenario = Callable[[Play], None]

@@ -1,4 +1,4 @@
-"""Traces of etcd's Raft library (build tag `with_tla`), checked against `spec/etcd_raft.py`.
+"""Traces of etcd's Raft library (build tag `with_tla`), checked against `spec/etcd_raft/`.
 
 A line is a step of the spec, or a moment within one. The library does not trace everything: finished writes, reports of lost
 messages, compaction, pre-votes and rejected membership changes are missing. They are steps of the spec, too, and are taken when

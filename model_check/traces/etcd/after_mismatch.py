@@ -14,7 +14,7 @@ from model_check.traces.etcd.lines import Event, WireMessage
 from model_check.traces.etcd.state import ROLES, Replay
 from model_check.traces.reasons import rule_of
 from model_check.traces.verdict import TraceMismatch
-from spec.etcd_records import Config, Entry, Kind, Message, Node, Role
+from spec.etcd_raft.records import Config, Entry, Kind, Message, Node, Role
 from spec.language import Seq, Set, SpecError, Window
 from spec.language.values import rule_id
 from spec.replicated_log import Index, Term

@@ -8,7 +8,7 @@ from model_check.traces.etcd.lines import Event
 from model_check.traces.etcd.members import pass_over
 from model_check.traces.etcd.state import Proposal, Replay, Way
 from model_check.traces.verdict import TraceMismatch
-from spec.etcd_records import Node
+from spec.etcd_raft.records import Node
 
 _UNTRACED: tuple[tuple[str, int], ...] = ()
 """An untraced change that names no node: it ends a joint configuration, or only updates what the cluster stores about a node."""

@@ -1,4 +1,4 @@
-"""Checks a trace of etcd/raft against `spec/etcd_raft.py`: explains line after line, and backtracks if a line is invalid.
+"""Checks a trace of etcd/raft against `spec/etcd_raft/`: explains line after line, and backtracks if a line is invalid.
 
 Most lines have one explanation. The others are choices (`explanations.py`). If a line is invalid, the search returns to the latest
 choice on which this line depends; a change at any other choice would not help. A line depends on the choices made at its node, and at
@@ -25,7 +25,7 @@ from model_check.traces.etcd.initial_state import initial_state
 from model_check.traces.etcd.lines import Event, WireMessage
 from model_check.traces.etcd.state import Phase, Replay, Way
 from model_check.traces.verdict import InvalidLine, TraceMismatch, Verdict
-from spec.etcd_records import ConfigAt, Node
+from spec.etcd_raft.records import ConfigAt, Node
 from spec.language import Step
 from spec.replicated_log import Index
 

@@ -11,8 +11,8 @@ from typing import Any
 
 from model_check.behaviour.run import Run
 from model_check.traces.etcd.lines import MOST_NODES, NOBODY, Event, WireMessage
-from spec.etcd_raft import EtcdRaft
-from spec.etcd_records import Change, Config, Kind, Message, Node, Write
+from spec.etcd_raft.protocol import EtcdRaft
+from spec.etcd_raft.records import Change, Config, Kind, Message, Node, Write
 from spec.language import Scope, Set
 
 _UNBOUNDED = 1 << 64

@@ -8,7 +8,7 @@ from model_check.traces.etcd.lines import Event
 from model_check.traces.etcd.members import pass_over
 from model_check.traces.etcd.state import Replay
 from model_check.traces.verdict import TraceMismatch
-from spec.etcd_records import Kind, Node, Reached, Role
+from spec.etcd_raft.records import Kind, Node, Reached, Role
 from spec.replicated_log import Term
 
 

@@ -18,7 +18,7 @@ from model_check.traces.etcd import replication as etcd_replication
 from model_check.traces.etcd import starts as etcd_starts
 from model_check.traces.etcd.lines import Event
 from model_check.traces.etcd.state import Replay, Way
-from spec.etcd_records import Node, Role
+from spec.etcd_raft.records import Node, Role
 
 _WAYS: dict[str, Callable[[Replay, Event, Node], list[Way]]] = {
     "InitState": etcd_starts.ways_to_start,

@@ -6,8 +6,8 @@ from typing import Any
 
 from model_check.traces.etcd.cluster import TracedCluster
 from model_check.traces.etcd.lines import Event
-from spec.etcd_raft import EtcdRaft
-from spec.etcd_records import Change, Config, ConfigAt, Disk, Entry, KnownCommit, Slot
+from spec.etcd_raft.protocol import EtcdRaft
+from spec.etcd_raft.records import Change, Config, ConfigAt, Disk, Entry, KnownCommit, Slot
 from spec.language import Map, Seq, Set, State, Window
 from spec.replicated_log import Index, Term
 

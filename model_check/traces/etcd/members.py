@@ -11,7 +11,7 @@ from model_check.traces.etcd.lines import Event
 from model_check.traces.etcd.reasons import text
 from model_check.traces.etcd.state import Replay, Way
 from model_check.traces.verdict import TraceMismatch
-from spec.etcd_records import Config, Kind, Message, Node
+from spec.etcd_raft.records import Config, Kind, Message, Node
 
 
 def ways_to_apply(replay: Replay, event: Event, n: Node) -> list[Way]:

@@ -11,7 +11,7 @@ from model_check.traces.etcd.lines import Event, WireMessage
 from model_check.traces.raft_rules import ACKNOWLEDGES_ITS_LOG, BEGINS_AS_CANDIDATE, ENTRIES_FROM_LOG, NAMED, STATES_ITS_LOG, TERM_RISES
 from model_check.traces.reasons import Reason, refused_by_guard, rule_of, short, two_values, without_majority, wrong_fields
 from model_check.traces.verdict import TraceMismatch
-from spec.etcd_records import Config, Node
+from spec.etcd_raft.records import Config, Node
 
 _LABELS = {"source": "from", "target": "to", "log_term": "logTerm", "hint": "rejectHint"}
 _OF_MESSAGES = {"MsgVote": STATES_ITS_LOG, "MsgApp": ENTRIES_FROM_LOG, "MsgAppResp": ACKNOWLEDGES_ITS_LOG}

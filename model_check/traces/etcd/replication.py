@@ -12,7 +12,7 @@ from model_check.traces.etcd.members import pass_over_up_to
 from model_check.traces.etcd.reasons import never_sent, text
 from model_check.traces.etcd.state import Replay, Way
 from model_check.traces.verdict import TraceMismatch
-from spec.etcd_records import Config, Kind, Message, Node, Progress
+from spec.etcd_raft.records import Config, Kind, Message, Node, Progress
 from spec.replicated_log import Index
 
 Untraced = tuple[Any, ...]

@@ -9,7 +9,7 @@ from typing import Any
 from model_check.behaviour.run import Run
 from model_check.traces.etcd.cluster import TracedCluster
 from model_check.traces.etcd.lines import Event
-from spec.etcd_records import ConfigAt, Disk, KnownCommit, Node, Slot
+from spec.etcd_raft.records import ConfigAt, Disk, KnownCommit, Node, Slot
 from spec.replicated_log import Index
 
 

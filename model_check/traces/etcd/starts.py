@@ -10,7 +10,7 @@ from model_check.traces.etcd.reasons import text
 from model_check.traces.etcd.restarts import Restart, restarts
 from model_check.traces.etcd.state import Phase, Replay, Way
 from model_check.traces.verdict import TraceMismatch
-from spec.etcd_records import Node
+from spec.etcd_raft.records import Node
 from spec.language import State
 
 

@@ -12,7 +12,7 @@ from model_check.traces.etcd.initial_state import initial_state
 from model_check.traces.etcd.lines import Event, WireMessage
 from model_check.traces.etcd.reasons import field_mismatch, message_mismatch, step_mismatch
 from model_check.traces.verdict import TraceMismatch
-from spec.etcd_records import Change, Config, Message, Node, Role, Slot
+from spec.etcd_raft.records import Change, Config, Message, Node, Role, Slot
 from spec.language import SpecError
 
 ROLES = {Role.FOLLOWER: "StateFollower", Role.PRE_CANDIDATE: "StatePreCandidate", Role.CANDIDATE: "StateCandidate", Role.LEADER: "StateLeader"}

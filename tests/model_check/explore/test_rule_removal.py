@@ -13,7 +13,7 @@ from ionian.cli.main import run
 from model_check.explore.check import check
 from model_check.explore.rule_removal import EXPERIMENTS, Experiment, RemovalResult, experiments_for, run_experiment
 from spec.consensus import Consensus
-from spec.etcd_raft import EtcdRaft
+from spec.etcd_raft.protocol import EtcdRaft
 from spec.language import Protocol
 from spec.paxos import Paxos
 from spec.raft import Raft

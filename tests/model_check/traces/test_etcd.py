@@ -15,7 +15,7 @@ from model_check.traces.etcd.state import Replay, Way
 from model_check.traces.file import TraceFile
 from model_check.traces.validate import check_trace
 from model_check.traces.verdict import TraceMismatch
-from spec.etcd_records import Node
+from spec.etcd_raft.records import Node
 from tests.model_check.traces.etcd_by_hand import ByHand
 
 

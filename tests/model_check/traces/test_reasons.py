@@ -13,7 +13,7 @@ from ionian.cli.main import run
 from model_check.explore.rule_removal import experiments_for
 from model_check.traces.raft_rules import NAMED
 from spec.deployed_raft import DeployedRaft
-from spec.etcd_raft import EtcdRaft
+from spec.etcd_raft.protocol import EtcdRaft
 from spec.raft import Raft
 from tests.model_check.traces.ionian_traces import (
     ASKED,

@@ -1,17 +1,17 @@
-"""Logs in `spec/etcd_raft.py`: replication, commits, membership changes, snapshots. Extends `etcd_servers.py`.
+"""Logs in `spec/etcd_raft/`: replication, commits, membership changes, snapshots. Extends `nodes.py`.
 
 Sections are those of Ongaro's dissertation (2014).
 """
 
 from __future__ import annotations
 
-from spec.etcd_records import Change, Commitment, Config, ConfigAt, Entry, Kind, Message, Node, Progress, Role, log_of, nothing
-from spec.etcd_servers import EtcdServers
+from spec.etcd_raft.nodes import EtcdNodes
+from spec.etcd_raft.records import Change, Commitment, Config, ConfigAt, Entry, Kind, Message, Node, Progress, Role, log_of, nothing
 from spec.language import Option, Set, action, first, in_force, require
 from spec.replicated_log import Index, Term
 
 
-class EtcdReplication(EtcdServers):
+class EtcdReplication(EtcdNodes):
     """Nodes take in messages; leaders replicate and commit, and change the members."""
 
     # --- Receiving
@@ -29,7 +29,7 @@ class EtcdReplication(EtcdServers):
             self.handling[n] = m
         elif m.term == self.term[n]:
             self.take_in(n, m)
-        # A call of an earlier term may be answered, to depose its sender; all else of earlier terms is ignored.
+        # A request of an earlier term may be answered, to depose its sender; all else of earlier terms is ignored.
         elif m.kind in (Kind.APPEND, Kind.HEARTBEAT) or not in_force("ignore stale-term messages"):
             self.handling[n] = m
 
@@ -217,7 +217,7 @@ class EtcdReplication(EtcdServers):
         require(i <= self.handed_out[n], rule="apply committed changes only")
         change = self.log[n][i].change
         require(change is not None)
-        # What the library takes for a mistake of the application and stops at.
+        # Otherwise the library panics, because the application has made a mistake.
         require(self.config[n].outgoing == Set() or change.leave)
         require(self.config[n].outgoing != Set() or not change.leave)
         after = self.changed(self.config[n], change)
@@ -378,7 +378,7 @@ class EtcdReplication(EtcdServers):
                 self.pending_snapshot[n, p] = Index(0)
 
     def back_off(self, n: Node, p: Node, m: Message) -> None:
-        """Member p refused a call: go back to where its log may agree, never below what it is known to hold (section 3.5)."""
+        """Member p refused an AppendEntries: go back to where its log may agree, never below what it is known to hold (section 3.5)."""
         if self.progress[n, p] == Progress.REPLICATE:
             if m.index > self.match_index[n, p]:
                 self.progress[n, p] = Progress.PROBE
@@ -388,18 +388,18 @@ class EtcdReplication(EtcdServers):
             self.next_index[n, p] = max(min(m.index, at + 1), self.match_index[n, p] + 1)
 
     def store(self, n: Node, m: Message) -> None:
-        """Take over the entries of a call and what it says to be committed (section 3.5)."""
+        """Take over the entries of an AppendEntries and what it says to be committed (section 3.5)."""
         new = first(i for i in m.entries.indices() if i > self.log[n].last or self.log[n][i].term != m.entries[i].term)
         if new is not None:
             # What is committed is never replaced.
             require(new > self.commit[n])
             self.log[n] = self.log[n].splice(new, m.entries)
-        # Beyond the last entry that the call covers, the log may still differ from the leader's.
+        # Beyond the last entry that the AppendEntries covers, the log may still differ from the leader's.
         covered = m.entries.last if in_force("clamp the leader's commit index") else self.log[n].last
         self.commit[n] = max(self.commit[n], min(m.commit, covered))
 
     def install(self, n: Node, i: Index, after: Config) -> None:
-        """Put a configuration in force at node n; a leader forgets who is no member and begins to probe who is new."""
+        """Put a configuration in force at node n; a leader forgets removed members and begins to probe new ones."""
         # All nodes apply the same; founding entries are applied a second time, on top of the founders.
         require(i <= self.founding.last or all(c.index != i or c.config == after for c in self.configs))
         if self.role[n] == Role.LEADER:
@@ -424,7 +424,7 @@ class EtcdReplication(EtcdServers):
         return self.suffice(n, Set({p for p in Node if i <= self.match_index[n, p]}))
 
     def follows_on(self, n: Node, m: Message) -> bool:
-        """Whether node n holds the entry before those of a call."""
+        """Whether node n holds the entry before those of an AppendEntries."""
         # A log has no gaps, whatever the rules.
         gapless = m.index <= self.log[n].last
         return gapless and (self.term_at(n, m.index) == m.log_term or not in_force("AppendEntries consistency check"))

@@ -1,4 +1,4 @@
-"""The sorts, messages and other records of `spec/etcd_raft.py`."""
+"""The sorts, messages and other records of `spec/etcd_raft/`."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ class Kind(Enum):
 
 
 class Progress(Enum):
-    """How a leader sends entries to a member: one call at a time, many, or none because it needs a snapshot."""
+    """How a leader sends entries to a member: one AppendEntries at a time, many, or none because it needs a snapshot."""
 
     PROBE = 0
     REPLICATE = 1

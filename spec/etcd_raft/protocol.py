@@ -1,21 +1,9 @@
-"""Raft as etcd's library (etcd-io/raft) plays it: what `spec/raft.py` leaves out, and what a trace of it is judged by.
-
-Ongaro, "Consensus: Bridging Theory and Practice" (2014), chapters 3, 4 and 5; sections below are those of this
-dissertation. Beside Figure 2 there are membership changes with simple and joint configurations and learners, applied when
-their entry is applied; snapshots; PreVote and CheckQuorum; answers that leave only when what they promise is on disk;
-a leader that acknowledges its own entries by a message to itself. One event of the library is one step here: receiving
-a message, changing the role, answering, writing, sending are steps of their own, in an order that `handling` and its
-like enforce within a node. Time, flow control and the contents of commands are left out: they restrict or fill what is
-done here, and safety does not rest on them. `docs/deviations.md` compares it with the code.
-
-It stands in four modules: `etcd_records.py` says what is said and remembered, `etcd_servers.py` has the state, elections and disks,
-`etcd_replication.py` logs, members and snapshots; here is what must hold, what must be possible, and what bounds a search.
-"""
+"""The properties of etcd's Raft: what must hold, what must be possible, and what bounds a search."""
 
 from __future__ import annotations
 
-from spec.etcd_records import Kind, Node, Role
-from spec.etcd_replication import EtcdReplication
+from spec.etcd_raft.records import Kind, Node, Role
+from spec.etcd_raft.replication import EtcdReplication
 from spec.language import Scope, Set, action_property, constraint, invariant, lane, witness
 
 

@@ -1,11 +1,11 @@
-"""Nodes in `spec/etcd_raft.py`: their state, elections, terms and disks. `etcd_replication.py` extends it.
+"""Nodes in `spec/etcd_raft/`: their state, elections, terms and disks. `replication.py` extends it.
 
 Sections are those of Ongaro's dissertation (2014).
 """
 
 from __future__ import annotations
 
-from spec.etcd_records import (
+from spec.etcd_raft.records import (
     Change,
     Commitment,
     Config,
@@ -32,7 +32,7 @@ from spec.language import History, Map, Option, Protocol, Seq, Set, Volatile, ac
 from spec.replicated_log import Index, Term
 
 
-class EtcdServers(Protocol):
+class EtcdNodes(Protocol):
     """Nodes begin, stand for election, write to their disks, crash and come back."""
 
     # What the node has in memory; the disk holds what was written.
@@ -187,7 +187,7 @@ class EtcdServers(Protocol):
         """Node n starts an election in a new term (section 3.4)."""
         require(self.idle(n))
         require(self.role[n] != Role.LEADER)
-        # Learners and nodes that are no members do not stand.
+        # Learners and nodes that are not members do not stand.
         require(self.promotable(n))
         # Otherwise it could win with the majority of a configuration that is no longer in use.
         require(not self.has_unapplied_change(n), rule="apply committed changes before campaigning")

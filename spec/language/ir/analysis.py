@@ -1,0 +1,119 @@
+"""Walks the IR, and answers questions about it that several engines have."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from spec.language.ir import expressions as e
+from spec.language.ir.definitions import Insert, Perform, Procedure, ProtocolIR, Remove, Statement, Store
+from spec.language.ir.expressions import Expr
+from spec.language.types import MapType, Type
+
+
+def is_variable(expr: Expr) -> bool:
+    """Whether an expression is a whole map variable, whose entries an action may assign to."""
+    return isinstance(expr, e.Read) and not expr.keys and isinstance(expr.type, MapType)
+
+
+def children(node: object) -> tuple[object, ...]:
+    """Direct sub-expressions, binders, domains and statements of an IR node (helpers are not entered)."""
+    if not hasattr(node, "__dataclass_fields__") or isinstance(node, (Type, e.Place, e.Helper, Procedure)):
+        return ()
+    found: list[object] = []
+    for name in node.__dataclass_fields__:
+        value = getattr(node, name)
+        for item in value if isinstance(value, tuple) else (value,):
+            if isinstance(item, (Expr, Statement, e.Domain, e.Binder)):
+                found.append(item)
+    return tuple(found)
+
+
+def walk(node: object, into_helpers: bool = True) -> list[object]:
+    """A node and everything below it; bodies of helpers and procedures included unless told otherwise."""
+    found: list[object] = []
+    stack = [node]
+    while stack:
+        item = stack.pop()
+        found.append(item)
+        stack.extend(children(item))
+        if into_helpers and isinstance(item, e.Call):
+            stack.append(item.helper.body)
+        if into_helpers and isinstance(item, Perform):
+            stack.extend(item.procedure.body)
+    return found
+
+
+def walk_all(nodes: tuple[object, ...]) -> list[object]:
+    """`walk` over several nodes."""
+    return [item for node in nodes for item in walk(node)]
+
+
+def written(node: object) -> set[str]:
+    """The variables that an action or a statement changes, directly or in a procedure."""
+    return {item.variable for item in walk(node) if isinstance(item, (Store, Insert, Remove))}
+
+
+def may_lack_value(*nodes: object) -> bool:
+    """Whether evaluation may come to an expression without a value anywhere in some nodes, helpers included."""
+    partial = (e.Unwrap, e.At, e.Slice, e.Splice, e.Extend, e.Part, e.ExtremumOver)
+    return any(isinstance(item, partial) or may_pass_end(item, "-") for item in walk_all(nodes))
+
+
+def may_leave_scope(*nodes: object) -> bool:
+    """Whether evaluation may leave the scope anywhere in some nodes, helpers included."""
+    return bool(leaving_scope(*nodes))
+
+
+def leaving_scope(*nodes: object) -> list[Expr]:
+    """The expressions in some nodes whose evaluation may leave the scope, helpers included."""
+    return [
+        item for item in walk_all(nodes) if isinstance(item, (e.Append, e.Concat)) or (isinstance(item, (e.Neighbour, e.Shift)) and may_pass_end(item, "+"))
+    ]
+
+
+def may_pass_end(item: object, operator: str) -> bool:
+    """Whether a step from an element to another one may pass the last element (`+`), or the first one (`-`)."""
+    if isinstance(item, e.Neighbour):
+        return (item.by > 0) == (operator == "+")
+    return isinstance(item, e.Shift) and not wraps_around(item) and (item.operator == operator or not never_negative(item.by))
+
+
+def wraps_around(item: object) -> bool:
+    """Whether a node is `Node(0) + x % len(Node)`, an element that every scope has."""
+    match item:
+        case e.Shift(of=e.Const(value=0), operator="+", by=e.Arithmetic(operator="%", right=e.SortSize(of=sort))):
+            return sort == item.type
+        case _:
+            return False
+
+
+def never_negative(number: Expr) -> bool:
+    """Whether a plain number is never below 0, as far as its form shows."""
+    match number:
+        case e.Const(value=int() as value):
+            return value >= 0
+        case e.Ordinal() | e.Size() | e.SortSize() | e.Constant():
+            return True
+        case e.Arithmetic(operator=operator, left=left, right=right):
+            return operator == "%" or (operator != "-" and never_negative(left) and never_negative(right))
+        case e.Extremum(left=left, right=right) | e.Conditional(then=left, otherwise=right):
+            return never_negative(left) and never_negative(right)
+        case e.Total(body=body) | e.ExtremumOver(body=body):
+            return never_negative(body)
+        case _:
+            return False
+
+
+def sorts_with_quorums(protocol: ProtocolIR) -> frozenset[str]:
+    """The names of the sorts of which the protocol asks for quorums."""
+    return _sorts_of(protocol, e.QuorumDomain, e.IsQuorum)
+
+
+def sorts_with_subsets(protocol: ProtocolIR) -> frozenset[str]:
+    """The names of the sorts over all of whose subsets the protocol ranges."""
+    return _sorts_of(protocol, e.SubsetDomain)
+
+
+def _sorts_of(protocol: ProtocolIR, *kinds: type[Any]) -> frozenset[str]:
+    nodes: list[Any] = walk_all((protocol.init, *protocol.actions, *protocol.properties))
+    return frozenset(n.sort.name for n in nodes if isinstance(n, kinds))

@@ -1,0 +1,418 @@
+"""The expressions of the IR, with the domains of their bound variables."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+from typing import dataclass_transform
+
+from spec.language.errors import SpecError
+from spec.language.types import SortType, Type
+
+
+@dataclass(frozen=True)
+class Place:
+    """A place in a source file, 1-based line and column."""
+
+    file: str
+    line: int
+    column: int
+
+    def __str__(self) -> str:
+        return f"{self.file}:{self.line}:{self.column}"
+
+    def error(self, message: str) -> SpecError:
+        """The error of a spec at this place."""
+        return SpecError(message, self.file, self.line, self.column)
+
+
+NOWHERE = Place("", 0, 0)
+
+
+@dataclass_transform(frozen_default=True, kw_only_default=True)
+class Node:
+    """Base of expressions and statements. Each class of them is a frozen dataclass with keyword arguments."""
+
+    def __init_subclass__(cls) -> None:
+        dataclass(frozen=True, kw_only=True)(cls)
+
+
+class Expr(Node):
+    """Base of all expressions."""
+
+    type: Type
+    place: Place = field(default=NOWHERE, compare=False, repr=False)
+
+
+class Const(Expr):
+    """A literal: bool, number of an ordered element, position of an enumeration member, or None."""
+
+    value: bool | int | None
+
+
+class Name(Expr):
+    """A parameter, local or bound variable."""
+
+    name: str
+
+
+class Read(Expr):
+    """A state variable (`keys` empty) or one entry of a map variable; `primed` in the state after the step."""
+
+    variable: str
+    keys: tuple[Expr, ...] = ()
+    primed: bool = False
+
+
+class Entry(Expr):
+    """An entry of a map that is a value of its own, such as a record's field."""
+
+    map: Expr
+    keys: tuple[Expr, ...]
+
+
+class Field(Expr):
+    """A field of a record."""
+
+    record: Expr
+    name: str
+
+
+class RecordExpr(Expr):
+    """A record from its fields, in the order of the definition."""
+
+    fields: tuple[Expr, ...]
+
+
+class Some(Expr):
+    """A value seen as an `Option`."""
+
+    value: Expr
+
+
+class Unwrap(Expr):
+    """The value within an `Option`; undefined for None."""
+
+    option: Expr
+
+
+class IsNone(Expr):
+    """Whether an `Option` is None."""
+
+    option: Expr
+
+
+class Compare(Expr):
+    """`==`, `!=`, `<`, `<=`, `>` or `>=` of two values of one type (of sets: subset), evaluated left to right."""
+
+    operator: str
+    left: Expr
+    right: Expr
+
+    @property
+    def ascending(self) -> Compare:
+        """The same with `<` for `>`, where the order of evaluation does not matter."""
+        turned = {">": "<", ">=": "<="}.get(self.operator)
+        return self if turned is None else replace(self, operator=turned, left=self.right, right=self.left)
+
+
+class Junction(Expr):
+    """`and` or `or`, evaluated left to right until decided."""
+
+    operator: str
+    operands: tuple[Expr, ...]
+
+
+class Not(Expr):
+    """Negation."""
+
+    operand: Expr
+
+
+class Conditional(Expr):
+    """`then if condition else otherwise`."""
+
+    condition: Expr
+    then: Expr
+    otherwise: Expr
+
+
+class Member(Expr):
+    """Membership in a set."""
+
+    element: Expr
+    set: Expr
+
+
+class SetExpr(Expr):
+    """A set from its elements."""
+
+    elements: tuple[Expr, ...]
+
+
+class SetOperation(Expr):
+    """`|`, `&` or `-` of two sets."""
+
+    operator: str
+    left: Expr
+    right: Expr
+
+
+@dataclass(frozen=True)
+class Domain:
+    """Base of what a bound variable or parameter ranges over."""
+
+
+@dataclass(frozen=True)
+class SortDomain(Domain):
+    """All elements of a sort, an enumeration or the booleans in the scope, ascending."""
+
+    type: Type
+
+
+@dataclass(frozen=True)
+class SetDomain(Domain):
+    """The members of a set, in the order of `sort_key`."""
+
+    set: Expr
+
+
+@dataclass(frozen=True)
+class IndexDomain(Domain):
+    """The positions of a sequence or window, ascending."""
+
+    sequence: Expr
+
+
+@dataclass(frozen=True)
+class QuorumDomain(Domain):
+    """The minimal quorums of a sort."""
+
+    sort: SortType
+
+
+@dataclass(frozen=True)
+class SubsetDomain(Domain):
+    """All subsets of a sort, in the order of their bit masks."""
+
+    sort: SortType
+
+
+@dataclass(frozen=True)
+class Binder:
+    """A bound variable, what it ranges over, and the `if` parts that filter it."""
+
+    name: str
+    type: Type
+    domain: Domain
+    filters: tuple[Expr, ...] = ()
+
+
+class Quantifier(Expr):
+    """`all` or `any` of a body over its binders."""
+
+    operator: str
+    binders: tuple[Binder, ...]
+    body: Expr
+
+
+class SetComprehension(Expr):
+    """`{element for ... if ...}`."""
+
+    element: Expr
+    binders: tuple[Binder, ...]
+
+
+class MapComprehension(Expr):
+    """`Map({k: value for k in Sort})`: all entries of a map at once."""
+
+    binders: tuple[Binder, ...]
+    value: Expr
+
+
+class First(Expr):
+    """The least element of an ordered domain that passes the binder's filters, or None."""
+
+    binder: Binder
+
+
+class Neighbour(Expr):
+    """The next (`by` 1; may leave the scope) or previous (`by` -1; undefined at 0) element of an ordered sort."""
+
+    of: Expr
+    by: int
+
+
+class Shift(Expr):
+    """`of + by` or `of - by`: the element of an ordered sort that is a plain number away.
+
+    Undefined below 0. Beyond the last element, it leaves the scope.
+    """
+
+    of: Expr
+    operator: str
+    by: Expr
+
+
+class Ordinal(Expr):
+    """The plain number of an element of an ordered sort."""
+
+    of: Expr
+
+
+class Arithmetic(Expr):
+    """`+`, `-`, `*`, `//` or `%` of two plain numbers. A divisor is always positive."""
+
+    operator: str
+    left: Expr
+    right: Expr
+
+
+class Size(Expr):
+    """The number of members of a set, or of entries of a sequence or window."""
+
+    of: Expr
+
+
+class SortSize(Expr):
+    """The number of elements of a sort, an enumeration or bool in the scope."""
+
+    of: Type
+
+
+class Constant(Expr):
+    """A plain number that the scope sets, never negative; or the element with this number."""
+
+    name: str
+
+
+class Total(Expr):
+    """`sum`: the sum of a plain number over binders."""
+
+    binders: tuple[Binder, ...]
+    body: Expr
+
+
+class Extremum(Expr):
+    """`min` or `max` of two elements of an ordered sort, or of two plain numbers."""
+
+    operator: str
+    left: Expr
+    right: Expr
+
+
+class ExtremumOver(Expr):
+    """`min` or `max` of a body over its binders; undefined where there is no value."""
+
+    operator: str
+    binders: tuple[Binder, ...]
+    body: Expr
+
+
+class EmptySeq(Expr):
+    """The empty sequence."""
+
+
+class Bound(Expr):
+    """`last` or `after` of a sequence or window."""
+
+    sequence: Expr
+    which: str
+
+
+class At(Expr):
+    """The entry at a position; undefined where there is none."""
+
+    sequence: Expr
+    position: Expr
+
+
+class Append(Expr):
+    """A sequence with one more entry; may leave the scope."""
+
+    sequence: Expr
+    entry: Expr
+
+
+class Slice(Expr):
+    """`sequence.window(after, last)`."""
+
+    sequence: Expr
+    after: Expr
+    last: Expr
+
+
+class Splice(Expr):
+    """`sequence.splice(at, window)`: the window replaces everything from `at` on."""
+
+    sequence: Expr
+    at: Expr
+    window: Expr
+
+
+class Extend(Expr):
+    """`sequence.extend(window)`: append what lies beyond the last position."""
+
+    sequence: Expr
+    window: Expr
+
+
+class Part(Expr):
+    """`sequence.part(first, last)`: the entries at these positions as a sequence of their own; `tail` begins at 2."""
+
+    sequence: Expr
+    first: Expr
+    last: Expr
+
+
+class Concat(Expr):
+    """`left + right` of two sequences; may leave the scope."""
+
+    left: Expr
+    right: Expr
+
+
+class IsQuorum(Expr):
+    """Whether a set contains a quorum of its sort."""
+
+    members: Expr
+    sort: SortType
+
+
+class IsMajority(Expr):
+    """Whether more than half of a set are members of another."""
+
+    members: Expr
+    of: Expr
+
+
+class InForce(Expr):
+    """Whether a named rule has not been removed."""
+
+    rule: str
+
+
+class Call(Expr):
+    """A helper applied to arguments; on the state after the step when `primed`."""
+
+    helper: Helper
+    arguments: tuple[Expr, ...]
+    primed: bool = False
+
+
+class LetIn(Expr):
+    """A local definition within a helper's or property's body."""
+
+    name: str
+    value: Expr
+    body: Expr
+
+
+@dataclass(frozen=True)
+class Helper:
+    """A function of the spec without effects: named, typed parameters and one expression."""
+
+    name: str
+    parameters: tuple[tuple[str, Type], ...]
+    body: Expr
+    doc: str
+    place: Place = field(compare=False)
