@@ -13,7 +13,7 @@ from typing import Any
 
 from benchmarks import explorers
 from benchmarks.explorers import Exploration, Space
-from benchmarks.page import LOAD, Figures, Row, ionian, machine, publish, table, target, today
+from benchmarks.page import Figures, Row, ionian, publish, table, target
 from model_check.behaviour.wording import counted
 
 RESULTS = Path(__file__).with_name("RESULTS.md")
@@ -72,7 +72,7 @@ Seconds before exploring, each in a process of its own: with an empty cache, the
 From start to exit, each with an empty cache, so that compiling is in it.
 
 {commands}
-{skipped}"""
+"""
 
 
 @dataclass
@@ -161,15 +161,13 @@ def render(found: Found) -> str:
     """The page."""
     packages = {name: metadata.version(name) for name in ("numpy", "llvmlite")}
     header = ["space", "explorer", "workers", "distinct states", "depth", "best s", "median s", "runs", "states/s", "memory"]
-    return _PAGE.format(
-        date=today(),
-        load=LOAD,
-        machine=table(["machine", ""], machine(**packages, **explorers.versions()).items()),
-        targets=table(["target", "figure", ""], targets(found)),
+    return found.page(
+        _PAGE,
+        packages | explorers.versions(),
+        targets(found),
         explorations=table(header, [_exploration(e) for e in sorted(found.explorations, key=lambda e: e.space.name)]),
         compilings=table(["program", "first s", "from the cache s"], [(n, f"{first:.1f}", f"{c:.2f}") for n, (first, c) in found.compilings.items()]),
         commands=_commands(found),
-        skipped=found.not_measured(),
     )
 
 

@@ -23,7 +23,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from benchmarks.page import BenchmarkError
+from benchmarks.page import BenchmarkError, timed
 from impl import multi_paxos, raft
 from impl.multi_paxos.leadership import Candidacy, Leadership
 from impl.multi_paxos.log import Log
@@ -157,9 +157,7 @@ def cost_by_length(core: Core, steps: int) -> list[float]:
     found, cluster = [], Cluster(core)
     for length in LENGTHS:
         cluster.grow(length)
-        began = time.process_time()
-        cluster.commit(steps, 1)
-        found.append((time.process_time() - began) / steps * 1e6)
+        found.append(timed(cluster.commit, steps, 1)[1] / steps * 1e6)
     return found
 
 
@@ -179,14 +177,13 @@ def bytes_per_follower(core: Core) -> float:
     """The memory that a leader needs for a follower without messages in flight, in bytes."""
     followers, kept = 1000, []
     tracemalloc.start()
-    before = tracemalloc.get_traced_memory()[0]
     if core is RAFT:
         kept += [{n: Progress(n, 1) for n in range(followers)}]
     else:
         config = multi_paxos.Config(0, tuple(range(followers)))
         tally = Tally(config)
         kept += [config, tally, Leadership(config, Candidacy(multi_paxos.Ballot(1, 0), 1, tally), Log(), tally)]
-    taken = tracemalloc.get_traced_memory()[0] - before
+    taken = tracemalloc.get_traced_memory()[0]
     tracemalloc.stop()
     return taken / followers
 

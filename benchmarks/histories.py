@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import tempfile
-import time
 from dataclasses import dataclass
 from pathlib import Path
 
+from benchmarks.page import timed
 from impl.simulation.cluster import Cluster
 from impl.simulation.history import to_text
 from impl.simulation.latency import MILLISECOND, SECOND
@@ -24,7 +24,7 @@ LONGEST = 60.0
 
 
 @dataclass(frozen=True)
-class Judged:
+class Checked:
     """Histories of one kind, and the results of checking them."""
 
     kind: str
@@ -50,20 +50,20 @@ def missing() -> str:
     return "" if any(f.is_dir() for f in FOLDERS) else "recorded histories: no folder shared/data/histories beside the repository"
 
 
-def recorded() -> list[Judged]:
+def recorded() -> list[Checked]:
     """All recorded histories, by folder."""
     data = next(f for f in FOLDERS if f.is_dir())
-    return [_judge(folder, [(path, path.stem in known) for path in sorted((data / folder).iterdir())], folder) for folder, known in LINEARIZABLE.items()]
+    return [_check(folder, [(path, path.stem in known) for path in sorted((data / folder).iterdir())], folder) for folder, known in LINEARIZABLE.items()]
 
 
-def simulated(keys: int, faults: bool, seeds: int) -> Judged:
+def simulated(keys: int, faults: bool, seeds: int) -> Checked:
     """Key-value histories of 2,000 operations by 50 clients of five Raft nodes."""
     name = f"simulated kv, {keys} key{'s' * (keys != 1)}, {'faults' if faults else 'no faults'}"
     with tempfile.TemporaryDirectory() as folder:
         paths = [Path(folder, f"{seed}.ndjson") for seed in range(seeds)]
         for seed, path in enumerate(paths):
             _simulate(keys, faults, seed, path)
-        return _judge(name, [(path, True) for path in paths], "")
+        return _check(name, [(path, True) for path in paths], "")
 
 
 def _simulate(keys: int, faults: bool, seed: int, path: Path) -> None:
@@ -76,14 +76,13 @@ def _simulate(keys: int, faults: bool, seed: int, path: Path) -> None:
     path.write_text(to_text(run.history), encoding="utf-8")
 
 
-def _judge(kind: str, histories: list[tuple[Path, bool]], folder: str) -> Judged:
+def _check(kind: str, histories: list[tuple[Path, bool]], folder: str) -> Checked:
     model, format_name = MODEL_AND_FORMAT.get(folder, ("kv", "ionian"))
     wrong, undecided, slowest, longest = 0, 0, 0.0, 0
     for path, linearizable in histories:
         history = read_history(path, format_name, MODELS[model])
-        began = time.process_time()
-        verdict = check_history(history, MODELS[model], timeout=LONGEST).verdict
-        slowest, longest = max(slowest, time.process_time() - began), max(longest, len(history.operations))
-        undecided += verdict == "undecided"
-        wrong += verdict not in ("undecided", "linearizable" if linearizable else "not_linearizable")
-    return Judged(kind, len(histories), longest, wrong, undecided, slowest)
+        result, seconds = timed(check_history, history, MODELS[model], LONGEST)
+        slowest, longest = max(slowest, seconds), max(longest, len(history.operations))
+        undecided += result.verdict == "undecided"
+        wrong += result.verdict not in ("undecided", "linearizable" if linearizable else "not_linearizable")
+    return Checked(kind, len(histories), longest, wrong, undecided, slowest)

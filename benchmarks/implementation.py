@@ -9,8 +9,8 @@ from pathlib import Path
 
 from benchmarks import compiled, cores, histories, pysyncobj_peer
 from benchmarks.cores import MULTI_PAXOS, RAFT, Core, Rates
-from benchmarks.histories import Judged
-from benchmarks.page import LOAD, Figures, Row, machine, publish, table, target, today
+from benchmarks.histories import Checked
+from benchmarks.page import Figures, Row, publish, table, target
 
 RESULTS = Path(__file__).with_name("IMPLEMENTATION.md")
 
@@ -61,7 +61,7 @@ clients of five Raft nodes, with random faults. Each key is checked on its own, 
 pending at once. A search stops after a minute.
 
 {histories}
-{skipped}"""
+"""
 
 
 @dataclass
@@ -72,7 +72,7 @@ class Found(Figures):
     lengths: dict[str, list[float]] = field(default_factory=dict)
     memory: dict[str, tuple[float, float]] = field(default_factory=dict)
     peer: dict[int, float] = field(default_factory=dict)
-    histories: list[Judged] = field(default_factory=list)
+    histories: list[Checked] = field(default_factory=list)
 
 
 def measure(scale: int, repeats: int, seconds: float) -> Found:
@@ -116,22 +116,21 @@ def targets(found: Found) -> list[Row]:
         aim = f"{name} core: a step costs no more with 1,000,000 entries than with 1,000"
         rows += target(aim, [("", f"{times:.2f} times at most", times <= 1.5) for times in growth])
     for kind, seconds in (("jepsen-etcd", 1), ("kv", 2), ("simulated kv", 2)):
-        judged = [j for j in found.histories if j.kind.startswith(kind)]
-        slowest, right = max((j.slowest for j in judged), default=0.0), not any(j.wrong or j.undecided for j in judged)
+        checked = [j for j in found.histories if j.kind.startswith(kind)]
+        slowest, right = max((j.slowest for j in checked), default=0.0), not any(j.wrong or j.undecided for j in checked)
         aim = f"Histories, {kind}: each has the known verdict in under {seconds} s"
-        rows += target(aim, [("", f"{slowest:.3f} s at most", right and slowest < seconds)] if judged else [])
+        rows += target(aim, [("", f"{slowest:.3f} s at most", right and slowest < seconds)] if checked else [])
     return rows
 
 
 def render(found: Found, repeats: int) -> str:
     """The page."""
     best = {name: (max(r.one_by_one), max(r.batches), max(r.alone)) for name, r in found.rates.items()}
-    return _PAGE.format(
-        date=today(),
-        load=LOAD,
+    return found.page(
+        _PAGE,
+        {"PySyncObj": pysyncobj_peer.version()},
+        targets(found),
         repeats=repeats,
-        machine=table(["machine", ""], machine(PySyncObj=pysyncobj_peer.version()).items()),
-        targets=table(["target", "figure", ""], targets(found)),
         rates=table(["core", "one by one", "batches of 64", "alone"], [(name, *(f"{rate:,.0f}" for rate in b)) for name, b in best.items()]),
         lengths=table(["core", *(f"{n:,} entries" for n in cores.LENGTHS)], [(name, *(f"{us:.1f}" for us in costs)) for name, costs in found.lengths.items()]),
         memory=table(["core", "an entry", "a follower"], [(name, f"{entry:.0f}", f"{follower:.0f}") for name, (entry, follower) in found.memory.items()]),
@@ -140,7 +139,6 @@ def render(found: Found, repeats: int) -> str:
             ["histories", "how many", "operations, at most", "verdicts", "slowest s"],
             [(j.kind, str(j.histories), f"{j.operations:,}", j.verdicts, f"{j.slowest:.3f}") for j in found.histories],
         ),
-        skipped=found.not_measured(),
     )
 
 

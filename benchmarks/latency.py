@@ -6,55 +6,28 @@ All times are virtual, so the output is the same on every machine.
 from __future__ import annotations
 
 import argparse
-import contextlib
-import io
-import os
 import re
 import shlex
 import sys
 import tempfile
-from collections.abc import Iterator
 from pathlib import Path
 
-from ionian.cli.main import run
+from benchmarks.page import ROOT, call, ionian
 
-PAGE = Path(__file__).parent.parent / "docs" / "latency.md"
+PAGE = ROOT / "docs" / "latency.md"
 PICTURE = PAGE.with_suffix(".png")
 TRANSCRIPT = re.compile(r"(?<=^```text\n)\$ ionian (latency[^\n]*)\n.*?(?=^```)", re.DOTALL | re.MULTILINE)
 OWN = "my-regions.toml"
 
 
-def commands(page: str) -> list[str]:
-    """The commands whose output is on a page, without `ionian`."""
-    return TRANSCRIPT.findall(page)
-
-
-def shown(page: str, command: str) -> str:
-    """The output of a command on a page."""
-    return next(found[0] for found in TRANSCRIPT.finditer(page) if found[1] == command)
-
-
 def transcript(page: str, command: str) -> str:
     """A command and its output. The command runs in a folder with the page's example topology."""
     (own,) = re.findall(r"^```toml\n(.*?)^```", page, re.DOTALL | re.MULTILINE)
-    printed = io.StringIO()
-    with _in_a_folder_with(own), contextlib.redirect_stdout(printed):
-        if run(shlex.split(command)) != 0:
-            sys.exit(f"ionian {command} failed")
-    lines = [line.rstrip() for line in printed.getvalue().splitlines()]
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, OWN).write_text(own, encoding="utf-8")
+        printed = call([sys.executable, "-m", "ionian", *shlex.split(command)], f"ionian {command}", folder=folder, COLUMNS="80", PYTHONPATH=str(ROOT))
+    lines = [line.rstrip() for line in printed.splitlines()]
     return "\n".join([f"$ ionian {command}", *lines, ""])
-
-
-@contextlib.contextmanager
-def _in_a_folder_with(topology: str) -> Iterator[None]:
-    with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
-        Path(OWN).write_text(topology, encoding="utf-8")
-        before = os.environ.get("COLUMNS")
-        os.environ["COLUMNS"] = "80"
-        try:
-            yield
-        finally:
-            os.environ.pop("COLUMNS") if before is None else os.environ.update(COLUMNS=before)
 
 
 def main() -> None:
@@ -68,8 +41,7 @@ def main() -> None:
         print("current" if made == page else "not current: run it with --write")
         return
     PAGE.write_text(made, encoding="utf-8")
-    with contextlib.redirect_stdout(io.StringIO()):
-        run(["latency", "--topology", "three-continents", "--nodes", "3", "--nodes", "5", "--nodes", "7", "--crashes", "1", "--plot", str(PICTURE)])
+    ionian("latency", "--topology", "three-continents", "--nodes", "3", "--nodes", "5", "--nodes", "7", "--crashes", "1", "--plot", str(PICTURE))
     print(f"written: {PAGE}, {PICTURE}")
 
 

@@ -46,6 +46,12 @@ def call(
     return done.stdout
 
 
+def timed(function: Callable[..., Any], *arguments: Any) -> tuple[Any, float]:
+    """The result of a call, and its seconds of processor time."""
+    began = time.process_time()
+    return function(*arguments), time.process_time() - began
+
+
 def ionian(*arguments: str, limit: float | None = None, **environment: str) -> tuple[float, dict[str, Any]]:
     """Run a command of `ionian`. Returns the seconds from start to exit, and its result as JSON."""
     with tempfile.TemporaryDirectory() as folder:
@@ -75,9 +81,11 @@ class Figures:
             self.skipped.append(missing)
         print(f"skipped: {missing}" if missing else f"{name}: done", flush=True)
 
-    def not_measured(self) -> str:
-        """The last section of the page; empty if everything was measured."""
-        return "\n## Not measured\n\n" + "".join(f"- {reason}\n" for reason in self.skipped) if self.skipped else ""
+    def page(self, template: str, versions: dict[str, str], targets: Iterable[Row], **parts: object) -> str:
+        """A template with its parts, the date, the machine and the targets. The last section says what was not measured."""
+        tables = {"machine": table(["machine", ""], machine(**versions).items()), "targets": table(["target", "figure", ""], targets)}
+        skipped = "\n## Not measured\n\n" + "".join(f"- {reason}\n" for reason in self.skipped) if self.skipped else ""
+        return template.format(date=today(), load=LOAD, **tables, **parts) + skipped
 
 
 def machine(**versions: str) -> dict[str, str]:

@@ -1,19 +1,17 @@
 """PySyncObj as a peer: three processes on this machine, connected by TCP, without a disk. Measures commands a second at the leader.
 
-`python -m benchmarks.pysyncobj_peer WINDOW SECONDS NODE PORT PORT PORT` is one of the three processes. The leader keeps WINDOW commands
-outstanding, and prints how many were applied a second. With one outstanding command, it sends each at once. With many, it sends them in
+The leader keeps a number of commands outstanding. With one outstanding command, it sends each at once. With many, it sends them in
 batches. Each is the faster setting for its case.
 """
 
 from __future__ import annotations
 
-import os
+import multiprocessing
 import socket
-import subprocess
-import sys
 import time
+from contextlib import ExitStack
+from functools import partial
 from importlib import metadata, util
-from pathlib import Path
 
 from benchmarks.page import BenchmarkError
 
@@ -33,47 +31,25 @@ def version() -> str:
 
 def rate(window: int, seconds: float) -> float:
     """Commands a second of wall time. `window` is the number of outstanding commands; the measurement takes `seconds`."""
-    ports = _free_ports()
-    nodes = [_start(window, seconds, node, ports) for node in range(3)]
-    try:
-        deadline = time.monotonic() + _LONGEST + seconds
-        while time.monotonic() < deadline:
-            for node in nodes:
-                if node.poll() is not None:
-                    if node.returncode != 0 or node.stdout is None:
-                        raise BenchmarkError(f"a process of PySyncObj ended with status {node.returncode}")
-                    return float(node.stdout.read())
-            time.sleep(0.05)
-        raise BenchmarkError(f"PySyncObj had no result after {_LONGEST} s")
-    finally:
-        for node in nodes:
-            node.kill()
-            node.communicate()
+    with ExitStack() as sockets:
+        ports = [sockets.enter_context(socket.create_server(("localhost", 0))).getsockname()[1] for _ in range(3)]
+    with multiprocessing.get_context("spawn").Pool(len(ports)) as pool:
+        try:
+            return pool.imap_unordered(partial(_serve, window, seconds, ports), ports).next(_LONGEST + seconds)
+        except multiprocessing.TimeoutError:
+            raise BenchmarkError(f"PySyncObj had no result after {_LONGEST} s") from None
+        except Exception as error:
+            raise BenchmarkError(f"a process of PySyncObj failed: {error!r}") from None
 
 
-def _free_ports() -> list[str]:
-    sockets = [socket.create_server(("localhost", 0)) for _ in range(3)]
-    ports = [str(s.getsockname()[1]) for s in sockets]
-    for s in sockets:
-        s.close()
-    return ports
-
-
-def _start(window: int, seconds: float, node: int, ports: list[str]) -> subprocess.Popen[str]:
-    command = [sys.executable, "-m", "benchmarks.pysyncobj_peer", str(window), str(seconds), str(node), *ports]
-    environment = os.environ | {"PYTHONPATH": os.pathsep.join(p for p in sys.path if p)}
-    return subprocess.Popen(command, cwd=Path(__file__).parent.parent, env=environment, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
-
-
-def _serve(window: int, seconds: float, node: int, ports: list[str]) -> None:
-    """Run one of the processes. Only the leader ends by itself."""
+def _serve(window: int, seconds: float, ports: list[int], own: int) -> float:
+    """Run one of the processes. Only the leader returns, with its rate."""
     from pysyncobj import SyncObj, SyncObjConf, replicated  # noqa: PLC0415  # the peer may not be installed
 
     class Counter(SyncObj):
         def __init__(self) -> None:
-            addresses = [f"localhost:{port}" for port in ports]
-            own = addresses.pop(node)
-            super().__init__(own, addresses, SyncObjConf(autoTick=False, appendEntriesUseBatch=window > 1, connectionRetryTime=0.1))
+            others = [f"localhost:{port}" for port in ports if port != own]
+            super().__init__(f"localhost:{own}", others, SyncObjConf(autoTick=False, appendEntriesUseBatch=window > 1, connectionRetryTime=0.1))
             self.total = 0
 
         @replicated
@@ -95,8 +71,4 @@ def _serve(window: int, seconds: float, node: int, ports: list[str]) -> None:
             counter.note(b"sixteen bytes...", callback=applied)
             issued += 1
         counter.doTick(0.001)
-    print(done / now, flush=True)
-
-
-if __name__ == "__main__":
-    _serve(int(sys.argv[1]), float(sys.argv[2]), int(sys.argv[3]), sys.argv[4:])
+    return done / now

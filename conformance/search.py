@@ -127,7 +127,7 @@ class StepSearch:
         """
         found: list[CloseStep] = []
         for act in self.run.protocol.ir.actions:
-            if set(variables) & effects.written(act):
+            if set(variables) & ir.written(act):
                 tried = [self._try(act, arguments) for arguments in self._choices(act, candidates, node)]
                 enabled = [step for step in tried if set(step.changes) & set(variables)]
                 refused = [(_line(step.refusal), step) for step in tried if step.refusal is not None]

@@ -11,22 +11,3 @@
 Without jitter, the time measured equals the formula to the microsecond, on random topologies too. So tests find a message that
 waits for a tick, a write that is not parallel, or a quorum that is too large, because each makes the latency wrong.
 """
-
-from impl.latency.errors import LatencyError
-from impl.latency.study import Figure, Settings, Study, check, run_study, to_json
-from impl.latency.topology import Topology, find_topology, microseconds, parse, shipped
-
-__all__ = [
-    "Figure",
-    "LatencyError",
-    "Settings",
-    "Study",
-    "Topology",
-    "check",
-    "find_topology",
-    "microseconds",
-    "parse",
-    "run_study",
-    "shipped",
-    "to_json",
-]

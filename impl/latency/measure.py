@@ -43,7 +43,8 @@ def measure(deployment: Deployment, method: Method, leader: int, client: int, fs
 
 def _run(deployment: Deployment, method: Method, leader: int, client: int, fsync: int, operations: int, seed: int) -> list[int]:
     rest = _rest(deployment, fsync)
-    cluster = _cluster(deployment, method.protocol, leader, fsync, tick=10 * rest)
+    clocks = {n + 1: _NEVER for n in range(len(deployment.places)) if n != leader}
+    cluster = Cluster(method.protocol, len(deployment.places), links=links(deployment), disk=Constant(fsync), tick=10 * rest, clocks=clocks)
     watch = Stopwatch(client + 1, method.reads, operations, rest)
     run = Simulation(cluster, Workload(clients=0), seed=seed, observer=watch)
     if method.protocol != "paxos":
@@ -55,12 +56,6 @@ def _run(deployment: Deployment, method: Method, leader: int, client: int, fsync
         run.run(until=run.now + 2 * rest * (operations - done))
         assert len(watch.times) > done, "no operation waits for long: nothing is lost"
     return watch.times
-
-
-def _cluster(deployment: Deployment, protocol: str, leader: int, fsync: int, tick: int) -> Cluster:
-    nodes = len(deployment.places)
-    clocks = {n + 1: _NEVER for n in range(nodes) if n != leader}
-    return Cluster(protocol, nodes, links=links(deployment), disk=Constant(fsync), tick=tick, clocks=clocks)
 
 
 def links(deployment: Deployment) -> dict[Way, Link]:

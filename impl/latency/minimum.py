@@ -75,11 +75,6 @@ def read_index(deployment: Deployment, leader: int, client: int) -> int:
     return deployment.round_trip(client, leader) + deployment.quorum_round_trip(leader)
 
 
-def lease_read(deployment: Deployment, leader: int, client: int) -> int:
-    """A read under a leader's lease: the leader answers alone. A follower first asks the leader. Nothing is written."""
-    return deployment.round_trip(client, leader)
-
-
 def quorum_read(deployment: Deployment, client: int) -> int:
     """A read by a quorum, at any node and without a leader. Nothing is written."""
     return deployment.quorum_round_trip(client)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import importlib.util
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
@@ -17,28 +18,22 @@ def check(path: Path) -> None:
     """Check that a picture can be drawn into a file with this name. Raises LatencyError if not."""
     if path.suffix not in SUFFIXES:
         raise LatencyError(f"{path}: the name of a picture ends in {' or '.join(SUFFIXES)}")
-    try:
-        import matplotlib  # noqa: F401, PLC0415  # an extra, and slow to import
-    except ImportError:
-        raise LatencyError("drawing needs matplotlib: pip install 'ionian[graph]'") from None
+    if importlib.util.find_spec("matplotlib") is None:
+        raise LatencyError("drawing needs matplotlib: pip install 'ionian[graph]'")
 
 
 def draw(studies: Sequence[Study], title: str, path: Path) -> None:
     """Draw all figures of a topology. Equal figures give equal files."""
-    import matplotlib  # noqa: PLC0415  # see check
-
-    matplotlib.use("Agg")
-    from matplotlib import pyplot  # noqa: PLC0415  # after the choice of the backend
+    import matplotlib.figure  # noqa: PLC0415  # an extra, and slow to import
 
     # A fixed salt makes equal pictures equal files. Mathematical text is off, because a region's name may contain `$`.
     with matplotlib.rc_context({"svg.hashsalt": "ionian", "text.parse_math": False}):
-        figure = pyplot.figure(figsize=(1.5 + len(studies) * (0.8 + 0.95 * max(len(s.homes) for s in studies)), 7), layout="constrained")
+        figure = matplotlib.figure.Figure(figsize=(1.5 + len(studies) * (0.8 + 0.95 * max(len(s.homes) for s in studies)), 7), layout="constrained")
         figure.suptitle(f"{title}: latency in milliseconds; bars to p50, whiskers to p99", fontsize=11)
         parts = figure.subfigures(2, 1, hspace=0.04, squeeze=False)
         _row(parts[0, 0], studies, [_writes(s) for s in studies], "write", "region of the leader, or of the proposer")
         _row(parts[1, 0], studies, [_reads(s) for s in studies], "read", "region of the client")
         figure.savefig(path, metadata={"Date": None} if path.suffix == ".svg" else {"Software": None})
-        pyplot.close(figure)
 
 
 Series = dict[str, list[Figure]]

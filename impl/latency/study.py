@@ -10,7 +10,7 @@ from typing import Any
 from impl.latency import outage
 from impl.latency.measure import measure
 from impl.latency.methods import METHODS, Method
-from impl.latency.minimum import Deployment, lease_read
+from impl.latency.minimum import Deployment
 from impl.latency.topology import MICROSECONDS, Topology
 
 
@@ -112,9 +112,9 @@ class Study:
         return Cost.of(leader, {client: self.find(method, client, leader).p50 for client in self.homes})
 
     def lease_cost(self, leader: str) -> Cost:
-        """The latency of reads under a leader's lease, computed from the round trips. `impl.raft` does not support leases."""
+        """The latency of reads under a leader's lease: one round trip to the leader. `impl.raft` does not support leases."""
         nodes = {self.deployment.region(node): node for node in self.deployment.homes}
-        return Cost.of(leader, {client: lease_read(self.deployment, nodes[leader], node) for client, node in nodes.items()})
+        return Cost.of(leader, {client: self.deployment.round_trip(nodes[leader], node) for client, node in nodes.items()})
 
     def to_json(self) -> dict[str, Any]:
         """The short answer, for the best region of the leader. Times are in milliseconds."""

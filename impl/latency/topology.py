@@ -10,7 +10,6 @@ import tomllib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
-from importlib import resources
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +19,7 @@ MICROSECONDS = 1000
 """In a millisecond. All times here are whole microseconds, so that sums are exact."""
 FEWEST_NODES, MOST_NODES = 3, 99
 _LONGEST_MS = 3_600_000
+_FOLDER = Path(__file__).with_name("topologies")
 _KEYS = ("regions", "round_trip_ms", "jitter_ms", "placement")
 
 Matrix = tuple[tuple[int, ...], ...]
@@ -66,7 +66,7 @@ class Topology:
 
 def shipped() -> tuple[str, ...]:
     """The names of the topologies that come with Ionian."""
-    return tuple(sorted(f.name.removesuffix(".toml") for f in _folder().iterdir() if f.name.endswith(".toml")))
+    return tuple(sorted(file.stem for file in _FOLDER.glob("*.toml")))
 
 
 def find_topology(reference: str) -> Topology:
@@ -75,28 +75,27 @@ def find_topology(reference: str) -> Topology:
     Raises:
         LatencyError: The file does not exist, or is malformed.
     """
-    if reference in shipped():
-        return parse((_folder() / f"{reference}.toml").read_text(encoding="utf-8"), reference)
+    file = _FOLDER / f"{reference}.toml" if reference in shipped() else Path(reference)
     try:
-        return parse(Path(reference).read_text(encoding="utf-8"), reference)
+        text = file.read_text(encoding="utf-8")
     except FileNotFoundError:
         raise LatencyError(f"{reference}: no such file; give one, or {', '.join(shipped())}") from None
     except UnicodeDecodeError:
         raise LatencyError(f"{reference}: not text in UTF-8") from None
     except (OSError, ValueError) as error:
-        if isinstance(error, LatencyError):
-            raise
         reason = error.strerror if isinstance(error, OSError) else error
         raise LatencyError(f"{reference}: cannot be read: {reason}") from None
+    return parse(text, reference)
 
 
 def parse(text: str, name: str) -> Topology:
     """Read a topology from TOML text. Raises LatencyError, which begins with `name`, if the text is invalid."""
     try:
-        found = tomllib.loads(text, parse_float=Decimal)
+        return _topology(name, tomllib.loads(text, parse_float=Decimal))
     except (tomllib.TOMLDecodeError, RecursionError) as error:
         raise LatencyError(f"{name}: not TOML: {error}") from None
-    return _Reader(name).topology(found)
+    except ValueError as error:
+        raise LatencyError(f"{name}: {error}") from None
 
 
 def microseconds(milliseconds: Decimal) -> int:
@@ -113,77 +112,68 @@ def microseconds(milliseconds: Decimal) -> int:
     return int(exact)
 
 
-def _folder() -> Any:
-    return resources.files("impl.latency") / "topologies"
-
-
 def _zero(size: int) -> Matrix:
     return ((0,) * size,) * size
 
 
-class _Reader:
-    """Reads the values of one file. Errors name the file and the key."""
+def _topology(name: str, found: Mapping[str, Any]) -> Topology:
+    for key in found:
+        if key not in _KEYS:
+            raise LatencyError(f"{key}: unknown; the keys are {', '.join(_KEYS)}")
+    for key in _KEYS[:2]:
+        if key not in found:
+            raise LatencyError(f"{key}: missing; see docs/latency.md")
+    regions = _regions(found["regions"])
+    round_trip = _matrix("round_trip_ms", found["round_trip_ms"], regions)
+    jitter = _matrix("jitter_ms", found["jitter_ms"], regions) if "jitter_ms" in found else _zero(len(regions))
+    placements = dict(_placements(found.get("placement", {}), regions))
+    return Topology(name, regions, round_trip, jitter, placements)
 
-    def __init__(self, name: str) -> None:
-        self.name = name
 
-    def fail(self, key: str, fault: str) -> LatencyError:
-        return LatencyError(f"{self.name}: {key}: {fault}")
+def _regions(value: Any) -> tuple[str, ...]:
+    if not isinstance(value, list) or not value or not all(isinstance(r, str) and r.isprintable() and r.strip() for r in value):
+        raise LatencyError('regions: must be a list of names, e.g. ["a", "b"]')
+    for region in value:
+        if value.count(region) > 1:
+            raise LatencyError(f"regions: `{region}` appears twice; each region needs its own name")
+    return tuple(value)
 
-    def topology(self, found: Mapping[str, Any]) -> Topology:
-        for key in found:
-            if key not in _KEYS:
-                raise self.fail(key, f"unknown; the keys are {', '.join(_KEYS)}")
-        for key in _KEYS[:2]:
-            if key not in found:
-                raise self.fail(key, "missing; see docs/latency.md")
-        regions = self.regions(found["regions"])
-        round_trip = self.matrix("round_trip_ms", found["round_trip_ms"], regions)
-        jitter = self.matrix("jitter_ms", found["jitter_ms"], regions) if "jitter_ms" in found else _zero(len(regions))
-        placements = dict(self.placements(found.get("placement", {}), regions))
-        return Topology(self.name, regions, round_trip, jitter, placements)
 
-    def regions(self, value: Any) -> tuple[str, ...]:
-        if not isinstance(value, list) or not value or not all(isinstance(r, str) and r.isprintable() and r.strip() for r in value):
-            raise self.fail("regions", 'must be a list of names, e.g. ["a", "b"]')
-        for region in value:
-            if value.count(region) > 1:
-                raise self.fail("regions", f"`{region}` appears twice; each region needs its own name")
-        return tuple(value)
+def _matrix(key: str, value: Any, regions: Sequence[str]) -> Matrix:
+    size = len(regions)
+    if not isinstance(value, list) or len(value) != size or not all(isinstance(row, list) for row in value):
+        raise LatencyError(f"{key}: must be a list of {size} rows, one for each region")
+    for region, row in zip(regions, value, strict=True):
+        if len(row) != size:
+            raise LatencyError(f"{key}: not square: the row of {region} has {len(row)} numbers; it must have {size}, one for each region")
+    rows = tuple(tuple(_time(f"{key}[{i}][{j}]", cell) for j, cell in enumerate(row)) for i, row in enumerate(value))
+    for i in range(size):
+        for j in range(i):
+            if rows[i][j] != rows[j][i]:
+                there = f"{regions[j]} to {regions[i]} and back is {value[j][i]}, {regions[i]} to {regions[j]} and back is {value[i][j]}"
+                raise LatencyError(f"{key}: not symmetric: {there}; a round trip is the same from both ends")
+    return rows
 
-    def matrix(self, key: str, value: Any, regions: Sequence[str]) -> Matrix:
-        size = len(regions)
-        if not isinstance(value, list) or len(value) != size or not all(isinstance(row, list) for row in value):
-            raise self.fail(key, f"must be a list of {size} rows, one for each region")
-        for region, row in zip(regions, value, strict=True):
-            if len(row) != size:
-                raise self.fail(key, f"not square: the row of {region} has {len(row)} numbers; it must have {size}, one for each region")
-        rows = tuple(tuple(self.time(f"{key}[{i}][{j}]", cell) for j, cell in enumerate(row)) for i, row in enumerate(value))
-        for i in range(size):
-            for j in range(i):
-                if rows[i][j] != rows[j][i]:
-                    there = f"{regions[j]} to {regions[i]} and back is {value[j][i]}, {regions[i]} to {regions[j]} and back is {value[i][j]}"
-                    raise self.fail(key, f"not symmetric: {there}; a round trip is the same from both ends")
-        return rows
 
-    def time(self, key: str, value: Any) -> int:
-        if isinstance(value, bool) or not isinstance(value, (int, Decimal)):
-            raise self.fail(key, f"{value!r} is not a number of milliseconds")
-        try:
-            return microseconds(Decimal(value))
-        except ValueError as error:
-            raise self.fail(key, str(error)) from None
+def _time(key: str, value: Any) -> int:
+    if isinstance(value, bool) or not isinstance(value, (int, Decimal)):
+        raise LatencyError(f"{key}: {value!r} is not a number of milliseconds")
+    try:
+        return microseconds(Decimal(value))
+    except ValueError as error:
+        raise LatencyError(f"{key}: {error}") from None
 
-    def placements(self, value: Any, regions: Sequence[str]) -> Iterator[tuple[int, tuple[str, ...]]]:
-        if not isinstance(value, dict):
-            raise self.fail("placement", 'must be a table such as 3 = ["a", "a", "b"]')
-        for size, places in value.items():
-            key = f"placement.{size}"
-            if not size.isascii() or not size.isdigit() or not FEWEST_NODES <= int(size) <= MOST_NODES:
-                raise self.fail(key, f"`{size}` is not a number of nodes from {FEWEST_NODES} to {MOST_NODES}")
-            if not isinstance(places, list) or len(places) != int(size):
-                raise self.fail(key, f"must be a list of {int(size)} regions, one for each node")
-            for place in places:
-                if place not in regions:
-                    raise self.fail(key, f"`{place}` is an unknown region; the regions are {', '.join(regions)}")
-            yield int(size), tuple(places)
+
+def _placements(value: Any, regions: Sequence[str]) -> Iterator[tuple[int, tuple[str, ...]]]:
+    if not isinstance(value, dict):
+        raise LatencyError('placement: must be a table such as 3 = ["a", "a", "b"]')
+    for size, places in value.items():
+        key = f"placement.{size}"
+        if not size.isascii() or not size.isdigit() or not FEWEST_NODES <= int(size) <= MOST_NODES:
+            raise LatencyError(f"{key}: `{size}` is not a number of nodes from {FEWEST_NODES} to {MOST_NODES}")
+        if not isinstance(places, list) or len(places) != int(size):
+            raise LatencyError(f"{key}: must be a list of {int(size)} regions, one for each node")
+        for place in places:
+            if place not in regions:
+                raise LatencyError(f"{key}: `{place}` is an unknown region; the regions are {', '.join(regions)}")
+        yield int(size), tuple(places)

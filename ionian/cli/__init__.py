@@ -8,3 +8,6 @@ LLVM or Z3.
 begins, runs an engine, prints a report from `ionian/report`, and returns the exit status of the verdict. Files are written
 completely or not at all.
 """
+
+USAGE_ERROR, INCONCLUSIVE = 2, 3
+"""The exit statuses of a command that ends without a verdict."""

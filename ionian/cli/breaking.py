@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from pathlib import Path
 
 import click
@@ -9,7 +10,7 @@ from rich.text import Text
 
 from ionian.cli.common import after_counterexample, engine_option, full_option, rebuild, stats_option, workers_option
 from ionian.cli.files import html_option, output_option, write_counterexample, write_json
-from ionian.report.check import console, live_progress, print_result, put
+from ionian.report.check import console, live_progress, print_next, print_result, put
 from model_check.behaviour.interrupts import report
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS
@@ -48,18 +49,17 @@ def break_rules(
     chosen = [e for e in experiments if not wanted or rule_id(e.rule) in wanted]
     report.follows = len(chosen) == 1
     found: list[RemovalResult] = []
-    try:
+    with suppress(KeyboardInterrupt):  # between two searches
         for experiment in chosen:
             with live_progress(console(stderr=True)) as progress:
                 found.append(run_experiment(protocol, experiment, workers, progress, engine))
             if rules:
-                print_result(console(), found[-1].result, full=full, stats=stats, next_step=after_counterexample(html_file))
+                print_result(console(), found[-1].result, full=full, stats=stats)
+                print_next(console(), after_counterexample(html_file))
             else:
                 _print(spec, found[-1], stats, engine)
             if found[-1].result.stopped == "interrupted":
                 break
-    except KeyboardInterrupt:
-        pass  # interrupted between two searches
     if found:
         result = found[0].result
         write_counterexample(None, html_file, rebuild(result.origin if result.trace is None else result.trace.origin), result.trace)

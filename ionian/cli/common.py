@@ -1,18 +1,24 @@
-"""Options that the commands on a SPEC share: the protocol, the search, and its start. Also builds the protocol of a saved trace."""
+"""Options that the commands on a SPEC share: the protocol, the search, its start and its output. Also builds the protocol of a saved trace."""
 
 from __future__ import annotations
 
 import os
 import re
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass, fields
+from functools import wraps
 from pathlib import Path
-from typing import Any, TypedDict, TypeVar
+from typing import Any
 
 import click
 
+from ionian.cli.files import result_options, together, write_counterexample, write_json
+from ionian.report.check import console, print_next
 from model_check.behaviour import itf
+from model_check.behaviour.interrupts import report
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.trace import Origin, Trace, first_wrong_step, scope_option
+from model_check.behaviour.verdict import EXIT_STATUS, EngineResult, as_json
 from model_check.explore.check import ENGINES
 from spec.language import IonianError, Protocol, Scope, ScopeError, ir
 from spec.language.context import QuorumSystem
@@ -27,8 +33,6 @@ _LARGEST_CONSTANT = 10_000
 _MOST_WORKERS = 256
 
 _QUORUMS_HELP = "majorities (the default), weighted:2,1,1 (a weight for each member), or explicit:1/2,3 (the sets {1} and {2,3})."
-
-F = TypeVar("F", bound=Callable[..., Any])
 
 
 class UsualCommand(click.Group):
@@ -113,80 +117,42 @@ def scope_options(protocol: type[Protocol]) -> list[click.Option]:
     return found
 
 
-def workers_option(command: F) -> F:
-    """Add the option for the number of threads. The default is the number of cores."""
-    cores = min(os.cpu_count() or 1, _MOST_WORKERS)
-    workers = click.IntRange(min=1, max=_MOST_WORKERS)
-    return click.option("--workers", type=workers, default=cores, help="Threads of the native engine (default: one for each core).")(command)
+def byte_size(ctx: click.Context, param: click.Parameter, value: str | None) -> int | None:
+    """Callback of an option for an amount of memory: 500MB, 4GB, 2GiB, or a plain number of bytes."""
+    if value is None:
+        return None
+    match = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT]?)(i?)B?", value, re.IGNORECASE)
+    if not match or float(match[1]) == 0:
+        raise click.BadParameter(f"`{value}` is not an amount of memory; write e.g. 500MB or 4GB", ctx, param)
+    return int(float(match[1]) * (1024 if match[3] else 1000) ** " KMGT".index(match[2].upper() or " "))
 
 
-def engine_option(command: F) -> F:
-    """Add the option for the engine that runs the spec."""
-    return click.option("--engine", type=click.Choice(ENGINES), default="native", show_default=True, help="Compiled, or CPython itself (slow, exact).")(command)
+_CORES = min(os.cpu_count() or 1, _MOST_WORKERS)
+workers_option = click.option(
+    "--workers", type=click.IntRange(1, _MOST_WORKERS), default=_CORES, help="Threads of the native engine (default: one for each core)."
+)
+engine_option = click.option("--engine", type=click.Choice(ENGINES), default="native", show_default=True, help="Compiled, or CPython itself (slow, exact).")
+property_option = click.option("--property", "properties", multiple=True, metavar="NAME", help="Check only this property (may be repeated).")
+stats_option = click.option("--stats", is_flag=True, help="Also show the counts behind the verdict.")
+full_option = click.option("--full", is_flag=True, help="Show all variables of a counterexample, step by step.")
+search_options = together(
+    engine_option,
+    click.option("--symmetry/--no-symmetry", default=None, help="Treat states that differ only in the names of nodes or values as one."),
+    click.option("--eager/--no-eager", default=None, help="Partial-order reduction: first take steps that only send, and drop dead messages."),
+    workers_option,
+    click.option("--max-memory", callback=byte_size, metavar="SIZE", help="Stop when this process needs more, e.g. 4GB; else at 80 % of the memory."),
+    click.option("--max-depth", type=click.IntRange(min=0), default=None, help="Explore at most this many steps from the start."),
+)
+start_options = together(
+    click.option("--from", "from_file", type=click.Path(), metavar="FILE", help="Start at a state of the trace in FILE."),
+    click.option("--at", type=int, metavar="STEP", help="The step of that trace after which to start (default: the last)."),
+)
 
 
-def search_options(command: F) -> F:
-    """Add the options of an exhaustive search: engine, reductions, workers and limits."""
-    options = (
-        engine_option,
-        click.option("--symmetry/--no-symmetry", default=None, help="Treat states that differ only in the names of nodes or values as one."),
-        click.option("--eager/--no-eager", default=None, help="Partial-order reduction: first take steps that only send, and drop dead messages."),
-        workers_option,
-        click.option("--max-memory", callback=byte_size, metavar="SIZE", help="Stop when this process needs more, e.g. 4GB; else at 80 % of the memory."),
-        click.option("--max-depth", type=click.IntRange(min=0), default=None, help="Explore at most this many steps from the start."),
-    )
-    for option in reversed(options):
-        command = option(command)
-    return command
-
-
-class Limits(TypedDict):
-    """The options of a search that are passed on unchanged: engine, workers and limits."""
-
-    engine: str
-    workers: int
-    max_memory: int | None
-    max_depth: int | None
-
-
-class Asked(Limits):
-    """The options of `search_options`. A reduction is None if the user has not chosen."""
-
-    symmetry: bool | None
-    eager: bool | None
-
-
-class Settings(Limits):
-    """The settings of a search, as `model_check.explore.check` and `model_check.explore.refine` take them."""
-
-    symmetry: bool
-    eager: bool
-
-
-def settings_of(protocol: Protocol, asked: Asked) -> Settings:
+def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
     """The settings of a search. If the user has not chosen a reduction, the protocol's default is used, unless it conflicts with another option."""
-    usual = protocol.default_reductions
-    symmetry, eager = asked["symmetry"], asked["eager"]
-    if symmetry is None:
-        symmetry = "symmetry" in usual and not protocol.quorum_systems
-    if eager is None:
-        eager = "eager" in usual and asked["max_depth"] is None
-    return {**asked, "symmetry": symmetry, "eager": eager}
-
-
-def property_option(command: F) -> F:
-    """Add the option for the properties to check."""
-    return click.option("--property", "properties", multiple=True, metavar="NAME", help="Check only this property (may be repeated).")(command)
-
-
-def stats_option(command: F) -> F:
-    """Add `--stats`, which shows the tables behind a verdict."""
-    return click.option("--stats", is_flag=True, help="Also show the counts behind the verdict.")(command)
-
-
-def full_option(command: F) -> F:
-    """Add `--full`, which shows all variables of a counterexample instead of its lanes."""
-    return click.option("--full", is_flag=True, help="Show all variables of a counterexample, step by step.")(command)
+    possible = {"symmetry": not protocol.quorum_systems, "eager": asked["max_depth"] is None}
+    return asked | {name: possible[name] and name in protocol.default_reductions for name in possible if asked[name] is None}
 
 
 def after_counterexample(html_file: Path | None) -> str:
@@ -194,10 +160,35 @@ def after_counterexample(html_file: Path | None) -> str:
     return f"next: open {html_file} in a browser" if html_file else "next: --full shows all variables, --html run.html writes the run as a page"
 
 
-def start_options(command: F) -> F:
-    """Add the options for a search that does not begin at the initial states."""
-    command = click.option("--at", type=int, default=None, metavar="STEP", help="The step of that trace after which to start (default: the last).")(command)
-    return click.option("--from", "from_file", type=click.Path(), default=None, metavar="FILE", help="Start at a state of the trace in FILE.")(command)
+@dataclass(frozen=True)
+class Output:
+    """How the user wants the result of a search: what the report shows, and which files are written."""
+
+    full: bool
+    stats: bool
+    json_file: Path | None
+    itf_file: Path | None
+    html_file: Path | None
+
+    def finish(self, protocol: Protocol, result: EngineResult, print_report: Callable[..., None], next_step: str = "") -> int:
+        """Write the files, print the report, and return the exit status. `next_step` is printed if there is no counterexample."""
+        write_counterexample(self.itf_file, self.html_file, protocol, result.trace)
+        write_json(self.json_file, as_json(result))
+        print_report(console(), result, full=self.full, stats=self.stats)
+        print_next(console(), next_step if result.trace is None else after_counterexample(self.html_file))
+        return EXIT_STATUS[result.verdict]
+
+
+def output_options(command: Callable[..., int]) -> Callable[..., int]:
+    """For a command that makes one search: add the options of `Output`, and pass them as the argument `output`."""
+
+    @wraps(command)
+    def with_output(**options: Any) -> int:
+        report.follows = True
+        output = Output(**{field.name: options.pop(field.name) for field in fields(Output)})
+        return command(output=output, **options)
+
+    return together(full_option, stats_option, result_options)(with_output)
 
 
 def build(reference: str, sizes: dict[str, int | None], without: Sequence[str], quorum_texts: Sequence[str]) -> Protocol:
@@ -270,7 +261,7 @@ def read_trace(path: str) -> tuple[Protocol, Trace]:
     except OSError as error:
         raise IonianError(f"{path}: cannot be read: {error.strerror}") from None
     except UnicodeDecodeError:
-        raise IonianError(f"{path}: cannot be read: it is no text in UTF-8") from None
+        raise IonianError(f"{path}: cannot be read: it is not text in UTF-8") from None
     except IonianError as error:
         raise IonianError(f"{path}: {error}") from None
 
@@ -289,13 +280,3 @@ def start_of(protocol: Protocol, from_file: str | None, at: int | None) -> Trace
     if wrong:
         raise IonianError(f"{from_file}: {wrong}")
     return chosen
-
-
-def byte_size(ctx: click.Context, param: click.Parameter, value: str | None) -> int | None:
-    """Callback of an option for an amount of memory: 500MB, 4GB, 2GiB, or a plain number of bytes."""
-    if value is None:
-        return None
-    match = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT]?)(i?)B?", value, re.IGNORECASE)
-    if not match or float(match[1]) == 0:
-        raise click.BadParameter(f"`{value}` is not an amount of memory; write e.g. 500MB or 4GB", ctx, param)
-    return int(float(match[1]) * (1024 if match[3] else 1000) ** " KMGT".index(match[2].upper() or " "))

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from socket import socket
-from typing import Any, BinaryIO, TypeVar
+from typing import BinaryIO
 
 import click
 
@@ -16,18 +14,15 @@ from spec.language import IonianError, Protocol
 
 _PORT = 8270
 
-F = TypeVar("F", bound=Callable[..., Any])
 
-
-def server_options(command: F) -> F:
-    """Add the options for where the pages are served."""
-    command = click.option("--port", type=click.IntRange(1, 65535), default=None, help=f"Listen at this port (default: {_PORT}, or a free one).")(command)
-    return click.option("--host", default="127.0.0.1", show_default=True, metavar="ADDRESS", help="Listen here; 0.0.0.0 lets other machines in.")(command)
+port_option = click.option("--port", type=click.IntRange(1, 65535), default=None, help=f"Listen at this port (default: {_PORT}, or a free one).")
+host_option = click.option("--host", default="127.0.0.1", show_default=True, metavar="ADDRESS", help="Listen here; 0.0.0.0 lets other machines in.")
 
 
 @click.command(cls=SpecCommand)
 @click.option("--open", "file", type=click.File("rb"), metavar="FILE", help="Begin with a counterexample, a trace of an implementation, or a history.")
-@server_options
+@host_option
+@port_option
 def explore(*, protocol: Protocol, file: BinaryIO | None, host: str, port: int | None) -> int:
     """Explore a protocol in the browser, step by step.
 
@@ -38,7 +33,8 @@ def explore(*, protocol: Protocol, file: BinaryIO | None, host: str, port: int |
 
 @click.command()
 @click.argument("spec", type=click.Choice(["raft"]))
-@server_options
+@host_option
+@port_option
 def play(*, spec: str, host: str, port: int | None) -> int:
     """Learn Raft as a game: you are the network.
 
@@ -58,18 +54,8 @@ def _serve(protocol: Protocol, host: str, port: int | None, page: str, file: Bin
     if file is not None:
         with live_line(console(stderr=True), f"opening {file.name}"):
             page = site.open(file.name, file.read(files.LARGEST_FILE + 1))
-    listening = _listen(server.listen, host, port)
+    listening = server.listen(host, (port,) if port else (_PORT, 0))
     name = f"[{host}]" if ":" in host else host
     click.echo(f"{file.name if file else protocol.ir.name} is at http://{name}:{listening.getsockname()[1]}{page} (Ctrl-C ends it)")
     server.serve(server.application(site, host), listening)
     return 0
-
-
-def _listen(listen: Callable[[str, int], socket], host: str, port: int | None) -> socket:
-    """A socket at the wanted port. If none was asked for, the usual one or a free one."""
-    for wanted in (port,) if port else (_PORT, 0):
-        try:
-            return listen(host, wanted)
-        except OSError as error:
-            reason = (error.strerror or "unknown host").partition(" (")[0]
-    raise IonianError(f"cannot listen at {host}, port {port or _PORT}: {reason}; choose others with --host and --port")

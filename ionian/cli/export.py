@@ -9,7 +9,7 @@ import click
 from ionian.cli.common import SpecCommand, UsualCommand
 from model_check import tla
 from model_check.behaviour.evaluation import abstraction
-from model_check.behaviour.files import want_writable, write_file
+from model_check.behaviour.files import check_writable, write_file
 from model_check.behaviour.specs import find_protocol
 from model_check.explore.refine import mapping_to
 from spec.language import IonianError, Protocol
@@ -43,7 +43,7 @@ def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, outpu
     except OSError as error:
         raise IonianError(f"cannot create the folder {output}: {error.strerror}") from None
     for file in texts:
-        want_writable(output / file)
+        check_writable(output / file)
     for file, text in texts.items():
         write_file(output / file, text)
     click.echo(f"Wrote {', '.join(str(output / file) for file in texts)}")

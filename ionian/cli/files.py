@@ -4,34 +4,28 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
+from functools import reduce
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import click
 
 from model_check.behaviour import itf
-from model_check.behaviour.files import is_special, want_writable, write_file
+from model_check.behaviour.files import check_writable, is_special, write_file
 from model_check.behaviour.trace import Trace
 from spec.language import IonianError, Protocol
 
-F = TypeVar("F", bound=Callable[..., Any])
+Decorator = Callable[[Callable[..., Any]], Callable[..., Any]]
 
 
-def output_option(*names: str, help_text: str, required: bool = False) -> Callable[[F], F]:
+def together(*options: Decorator) -> Decorator:
+    """Several options as one decorator, in the order of the help."""
+    return lambda command: reduce(lambda decorated, option: option(decorated), reversed(options), command)
+
+
+def output_option(*names: str, help_text: str) -> Decorator:
     """An option for an output file."""
-    return click.option(*names, type=click.Path(path_type=Path), callback=writable, required=required, metavar="FILE", help=help_text)
-
-
-def result_options(command: F) -> F:
-    """Add the options for files with the whole result and with its counterexample."""
-    command = html_option(command)
-    command = output_option("--itf", "itf_file", help_text="Write the counterexample as a trace.")(command)
-    return output_option("--json", "json_file", help_text="Write the whole result.")(command)
-
-
-def html_option(command: F) -> F:
-    """Add the option for a counterexample as an HTML page."""
-    return output_option("--html", "html_file", help_text="Write the counterexample as a page for a browser.")(command)
+    return click.option(*names, type=click.Path(path_type=Path), callback=writable, metavar="FILE", help=help_text)
 
 
 def writable(ctx: click.Context, param: click.Parameter, value: Path | None) -> Path | None:
@@ -39,7 +33,7 @@ def writable(ctx: click.Context, param: click.Parameter, value: Path | None) -> 
     if value is None:
         return None
     try:
-        want_writable(value)
+        check_writable(value)
     except IonianError as error:
         raise click.BadParameter(str(error), ctx, param) from None
     taken = ctx.meta.setdefault("ionian.outputs", set())
@@ -47,6 +41,11 @@ def writable(ctx: click.Context, param: click.Parameter, value: Path | None) -> 
         raise click.BadParameter(f"{value}: another option writes the same file", ctx, param)
     taken.add(value.resolve())
     return value
+
+
+json_option = output_option("--json", "json_file", help_text="Write the whole result.")
+html_option = output_option("--html", "html_file", help_text="Write the counterexample as a page for a browser.")
+result_options = together(json_option, output_option("--itf", "itf_file", help_text="Write the counterexample as a trace."), html_option)
 
 
 def write_counterexample(itf_file: Path | None, html_file: Path | None, protocol: Protocol, trace: Trace | None) -> None:

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import Any
 
 import click
 
 from ionian.cli.common import SpecCommand, byte_size, stats_option
-from ionian.cli.files import html_option, output_option, write_counterexample, write_json
+from ionian.cli.files import html_option, json_option, write_counterexample, write_json
 from ionian.report.bounded import print_induction
 from ionian.report.check import console
 from ionian.report.page import write_page
@@ -29,19 +30,8 @@ from spec.language import Protocol
 @click.option("--max-memory", callback=byte_size, default="1GB", show_default=True, metavar="SIZE", help="Memory of the search for the first state.")
 @stats_option
 @html_option
-@output_option("--json", "json_file", help_text="Write the whole result.")
-def induct(
-    *,
-    protocol: Protocol,
-    k: int,
-    properties: tuple[str, ...],
-    slots: int,
-    timeout: float | None,
-    max_memory: int,
-    stats: bool,
-    html_file: Path | None,
-    json_file: Path | None,
-) -> int:
+@json_option
+def induct(*, protocol: Protocol, properties: tuple[str, ...], stats: bool, html_file: Path | None, json_file: Path | None, **settings: Any) -> int:
     """Test whether the invariants are inductive, with Z3.
 
     Invariants are inductive if every step from a state that satisfies all of them leads to another such state. Then they hold in
@@ -53,11 +43,7 @@ def induct(
     """
     report.follows = True
     with live_line(console(stderr=True), "writing the formula") as show:
-
-        def progress(goal: str, word: str) -> None:
-            show(f"{goal}: {word}")
-
-        result = run_induct(protocol, k=k, properties=properties or None, slots=slots, timeout=timeout, max_memory=max_memory, progress=progress)
+        result = run_induct(protocol, properties=properties or None, progress=lambda goal, word: show(f"{goal}: {word}"), **settings)
     write_json(json_file, result.to_json())
     found = result.counterexample
     if html_file is not None and found is not None:

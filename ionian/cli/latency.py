@@ -4,29 +4,22 @@ from __future__ import annotations
 
 from decimal import Decimal, InvalidOperation
 from pathlib import Path
+from typing import Any
 
 import click
 from rich.text import Text
 
-from impl.latency import (
-    LatencyError,
-    Settings,
-    check,
-    find_topology,
-    microseconds,
-    plot,
-    run_study,
-    shipped,
-    to_json,
-)
+from impl.latency import plot
+from impl.latency.errors import LatencyError
 from impl.latency.methods import ANSWER, METHODS
+from impl.latency.study import Settings, check, run_study, to_json
+from impl.latency.topology import find_topology, microseconds, shipped
 from ionian.cli.files import output_option, write_json
 from ionian.report.check import console
 from ionian.report.latency import print_answer, print_heading, print_study
 from model_check.behaviour.progress import live_line
+from model_check.behaviour.verdict import EXIT_STATUS
 from spec.language import IonianError
-
-INCONCLUSIVE = 3
 
 
 def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None) -> int | None:
@@ -52,27 +45,14 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
 @click.option("--stats", is_flag=True, help="Also show all figures as tables.")
 @output_option("--json", "json_file", help_text="Write all figures.")
 @output_option("--plot", "picture", help_text="Draw all figures: .svg or .png.")
-def latency(
-    *,
-    reference: str,
-    sizes: tuple[int, ...],
-    fsync: int,
-    election_timeout: int | None,
-    jitter: bool,
-    operations: int,
-    crashes: int,
-    seed: int,
-    stats: bool,
-    json_file: Path | None,
-    picture: Path | None,
-) -> int:
+def latency(*, reference: str, sizes: tuple[int, ...], jitter: bool, stats: bool, json_file: Path | None, picture: Path | None, **asked: Any) -> int:
     """How long writes and reads take, by topology.
 
     Runs Ionian's Raft on a simulated cluster. Times writes and reads, then crashes the leader and times how long no write succeeds.
 
     For Consul, add `--election-timeout 5000 --fsync 2`. docs/latency.md explains these, and has the options for etcd.
     """
-    settings, out, studies = Settings(fsync, election_timeout, operations, seed, crashes), console(), []
+    settings, out, studies = Settings(**asked), console(), []
     methods = METHODS if stats or json_file or picture else ANSWER
     status = 0
     try:
@@ -88,7 +68,7 @@ def latency(
                     studies.append(run_study(topology, size, settings, methods))
             except KeyboardInterrupt:
                 click.echo(f"interrupted: {size} nodes not timed", err=True)
-                status = INCONCLUSIVE
+                status = EXIT_STATUS["inconclusive"]
                 break
             if len(studies) > 1:
                 out.print()

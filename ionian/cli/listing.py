@@ -10,6 +10,7 @@ from ionian.report.check import console, put
 from model_check.behaviour.evaluation import TYPE_INVARIANT
 from model_check.behaviour.specs import GROUPS, find_protocol
 from model_check.behaviour.trace import scope_option, spec_reference
+from model_check.behaviour.wording import first_line
 from proofs import SHIPPED as PROVED
 from spec.language import Protocol, Scope
 from spec.language.errors import short_path
@@ -57,7 +58,7 @@ def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:
     """Print a whole spec: each step and property with its sentence, the rules, and the next commands."""
     found = protocol.ir
     _heading(out, f"{name}  ({short_path(found.place.file)}:{found.place.line})")
-    put(out, _first_line(found.doc), 2)
+    put(out, first_line(found.doc), 2)
     _section(out, "Actions: the steps that the system can take", {a.name: a.doc for a in found.actions})
     for kind, title in _PROPERTIES.items():
         built_in = {TYPE_INVARIANT: "Every variable has a value of its type, within the scope."} if kind == "invariant" else {}
@@ -85,7 +86,7 @@ def _next(out: Console, commands: dict[str, str]) -> None:
 
 
 def _heading(out: Console, text: str) -> None:
-    out.print(Text(text, style="bold" if out.is_terminal else ""), soft_wrap=True)
+    out.print(Text(text, style="bold"), soft_wrap=True)
 
 
 def _section(out: Console, title: str, entries: dict[str, str]) -> None:
@@ -95,8 +96,4 @@ def _section(out: Console, title: str, entries: dict[str, str]) -> None:
     out.print()
     _heading(out, title)
     for name, doc in entries.items():
-        put(out, f"{name}: {_first_line(doc)}" if doc else name, 2)
-
-
-def _first_line(text: str) -> str:
-    return text.splitlines()[0] if text else ""
+        put(out, f"{name}: {first_line(doc)}" if doc else name, 2)

@@ -7,24 +7,18 @@ from pathlib import Path
 
 import click
 
-from ionian.cli.common import F
+from ionian.cli.files import together
 from model_check.explore.check import FLEETS
 from model_check.explore.contract import Save
 from spec.language import IonianError
 
-
-def long_search_options(command: F) -> F:
-    """Add `--save`, `--resume`, `--on` and `--max-time`."""
-    folder = click.Path(path_type=Path, file_okay=False)
-    options = (
-        click.option("--save", type=folder, metavar="DIR", help="Save the search in a new folder, so that it can go on after an early end."),
-        click.option("--resume", type=folder, metavar="DIR", help="Go on with a search that --save has saved."),
-        click.option("--on", type=click.Choice(FLEETS), help="Explore on a cluster: RAY_ADDRESS names it, or a local one starts (docs/many-machines.md)."),
-        click.option("--max-time", type=click.FloatRange(min=0, min_open=True), metavar="SECONDS", help="Stop exploring after this time."),
-    )
-    for option in reversed(options):
-        command = option(command)
-    return command
+_FOLDER = click.Path(path_type=Path, file_okay=False)
+long_search_options = together(
+    click.option("--save", type=_FOLDER, metavar="DIR", help="Save the search in a new folder, so that it can go on after an early end."),
+    click.option("--resume", type=_FOLDER, metavar="DIR", help="Go on with a search that --save has saved."),
+    click.option("--on", type=click.Choice(FLEETS), help="Explore on a cluster: RAY_ADDRESS names it, or a local one starts (docs/many-machines.md)."),
+    click.option("--max-time", type=click.FloatRange(min=0, min_open=True), metavar="SECONDS", help="Stop exploring after this time."),
+)
 
 
 def save_of(save: Path | None, resume: Path | None) -> Save | None:

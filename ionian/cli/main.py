@@ -15,13 +15,11 @@ from typing import cast
 
 import click
 
+from ionian.cli import INCONCLUSIVE, USAGE_ERROR
 from ionian.cli.sources import check_sources, elsewhere
 from model_check.behaviour.progress import live_line
 from spec.language import IonianError
 from spec.language.errors import did_you_mean, short_path
-
-USAGE_ERROR, INCONCLUSIVE = 2, 3
-
 
 COMMANDS = {
     "Check a protocol": {

@@ -10,7 +10,7 @@ from pathlib import Path
 import click
 
 from ionian.cli.common import byte_size, stats_option
-from ionian.cli.files import output_option, write_json
+from ionian.cli.files import json_option, output_option, write_json
 from ionian.report.check import console
 from ionian.report.proof import print_proof, print_suggestion
 from model_check.behaviour.progress import live_line
@@ -43,7 +43,7 @@ from proofs import find_proof
 @output_option("--graph", "graph_file", help_text="Draw the graph of lemmas: .svg.")
 @click.option("--suggest", "suggesting", is_flag=True, help="Search for missing lemmas instead of proving.")
 @click.option("--candidates", metavar="FILE", help="With --suggest: also try the lemmas of path/to/file.py:ClassName, a class that extends SPEC's.")
-@output_option("--json", "json_file", help_text="Write the whole result.")
+@json_option
 def prove(
     *,
     spec: str,

@@ -12,7 +12,7 @@ from ionian.cli.common import full_option, read_trace
 from ionian.cli.files import html_option, write_counterexample
 from ionian.report.check import console, print_explanation, print_images, print_origin, print_trace
 from model_check.behaviour.trace import Trace, first_wrong_step
-from model_check.behaviour.verdict import EngineError, confirm
+from model_check.behaviour.verdict import violation
 from model_check.behaviour.wording import counted
 from model_check.explore.refine import refused_images
 from spec.language import Protocol
@@ -56,10 +56,7 @@ def _shown(out: Console, protocol: Protocol, trace: Trace) -> bool:
             print_images(out, mapping.target.__name__, trace, images)
             out.print()
         return bool(images)
-    try:
-        _, explanation = confirm(protocol, trace.violates, trace)
-    except EngineError:
-        return False
-    print_explanation(out, explanation)
-    out.print()
-    return True
+    if explanation := violation(protocol, trace.violates, trace):
+        print_explanation(out, explanation)
+        out.print()
+    return explanation is not None

@@ -6,8 +6,8 @@ import traceback
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import partial
 from pathlib import Path
+from typing import Any
 
 import click
 from click.core import ParameterSource
@@ -34,7 +34,7 @@ from model_check.behaviour.itf import Json
 from model_check.behaviour.progress import live
 from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.behaviour.wording import counted, number
-from model_check.histories import MODELS, History, Model, Operation, Result, check_history
+from model_check.histories import MODELS, History, Operation, Result, check_history
 
 _FAULTS = 4
 """The number of faults shown with a violation."""
@@ -111,21 +111,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
 @output_option("--history", "history_file", help_text="Write the history of the last run, for `ionian linearize`.")
 @output_option("--trace", "trace_file", help_text="Write what the nodes of the last run did, for `ionian trace validate` (raft only).")
 @output_option("--json", "json_file", help_text="Write the verdicts.")
-def run_cluster(
-    *,
-    protocol: str,
-    nodes: int,
-    seed: int,
-    runs: int,
-    seconds: int,
-    faults: tuple[str, ...],
-    model: str,
-    clients: int,
-    full: bool,
-    history_file: Path | None,
-    trace_file: Path | None,
-    json_file: Path | None,
-) -> int:
+def run_cluster(*, seed: int, runs: int, full: bool, history_file: Path | None, trace_file: Path | None, json_file: Path | None, **asked: Any) -> int:
     """Test a simulated cluster under faults.
 
     PROTOCOL is raft, multi-paxos or paxos: the code in impl/ that runs. Clients read and write while nodes crash, messages get
@@ -139,27 +125,22 @@ def run_cluster(
     Exit status: 0 all histories are linearizable; 1 one is not, a node failed, or clients were not served; 2 usage error;
     3 interrupted.
     """  # noqa: D301  # \b is for click
+    protocol, model = asked["protocol"], asked["model"]
     if protocol == "paxos" and model != "register":
         raise click.UsageError(f"--model {model}: paxos decides a single value; leave --model out", click.get_current_context())
     if trace_file is not None and protocol != "raft":
         raise click.UsageError(f"--trace: {protocol} writes no traces; only raft does", click.get_current_context())
-    workload = Workload(object="decree" if protocol == "paxos" else model, clients=clients)
     done: list[Run] = []
     traced: list[str] = []
-    with live(console(stderr=True), partial(_progress, runs), f"simulating seed {seed}") as progress:
+    with live(console(stderr=True), Text, f"simulating seed {seed}") as progress:
         for of_run in range(seed, seed + runs):
-            cluster = draw_cluster(of_run, protocol, nodes)
-            schedule = draw_faults(of_run, cluster.ids, seconds * SECOND, faults)
-            if "crash" in faults:
-                schedule += draw_outage(of_run, cluster.ids, seconds * SECOND + 1, (seconds + 2 * _PATIENCE) * SECOND)
             traced.clear()
-            simulation = Simulation(cluster, workload, schedule, of_run, tracer=TraceLines(traced.append) if trace_file is not None else None)
-            done.append(_run(simulation, schedule, seconds, workload.patience, MODELS[model]))
-            progress(done)
+            done.append(last := _run(of_run, TraceLines(traced.append) if trace_file else None, **asked))
+            progress(f"run {number(len(done))} of {number(runs)}")
             if done[-1].status:
                 break
     if history_file is not None:
-        write_file(history_file, to_text(simulation.history, [(fault, describe_fault(fault)) for fault in schedule if fault.at <= simulation.now]))
+        write_file(history_file, to_text(last.simulation.history, [(fault, describe_fault(fault)) for fault in last.faults if fault.at <= last.simulation.now]))
     if trace_file is not None:
         write_file(trace_file, "".join(f"{line}\n" for line in traced))
     write_json(json_file, [run.to_json() for run in done])
@@ -167,17 +148,23 @@ def run_cluster(
     return done[-1].status
 
 
-def _run(simulation: Simulation, faults: Sequence[Fault], seconds: int, patience: int, model: Model) -> Run:
-    """Simulate a run with its faults, let the cluster serve clients after them, and check the clients' history."""
+def _run(seed: int, tracer: TraceLines | None, *, protocol: str, nodes: int, seconds: int, faults: tuple[str, ...], model: str, clients: int) -> Run:
+    """Simulate the run of a seed with its faults, let the cluster serve clients after them, and check the clients' history."""
+    cluster, end = draw_cluster(seed, protocol, nodes), seconds * SECOND + 1
+    workload = Workload(object="decree" if protocol == "paxos" else model, clients=clients)
+    schedule = draw_faults(seed, cluster.ids, seconds * SECOND, faults)
+    if "crash" in faults:
+        schedule += draw_outage(seed, cluster.ids, end, (seconds + 2 * _PATIENCE) * SECOND)
+    simulation = Simulation(cluster, workload, schedule, seed, tracer=tracer)
     try:
-        simulation.run(end := seconds * SECOND + 1)
+        simulation.run(end)
         served = simulation.serves_clients(_PATIENCE * SECOND)
-        simulation.settle(patience)
+        simulation.settle(workload.patience)
     except Exception as error:  # any exception of the implementation under test is a finding
-        return Run(simulation, faults, error=error)
+        return Run(simulation, schedule, error=error)
     except KeyboardInterrupt:
-        return Run(simulation, faults, Result(_history(simulation), model, "undecided", 0.0, stopped="interrupted"))
-    return Run(simulation, faults, check_history(_history(simulation), model), unserved_from=None if served else end)
+        return Run(simulation, schedule, Result(_history(simulation), MODELS[model], "undecided", 0.0, stopped="interrupted"))
+    return Run(simulation, schedule, check_history(_history(simulation), MODELS[model]), unserved_from=None if served else end)
 
 
 def _history(simulation: Simulation) -> History:
@@ -187,10 +174,6 @@ def _history(simulation: Simulation) -> History:
         for line, o in enumerate(simulation.history, 1)
     ]
     return History(f"{simulation.cluster.protocol}, {counted(simulation.cluster.nodes, 'node')}, seed {simulation.seed}", operations)
-
-
-def _progress(runs: int, done: Sequence[Run]) -> Text:
-    return Text(f"run {number(len(done))} of {number(runs)}")
 
 
 def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Path | None) -> str:
@@ -280,7 +263,7 @@ def _print_stuck(out: Console, simulation: Simulation, start: int) -> None:
 
 def _print_faults(out: Console, run: Run, operation: ClientOperation) -> None:
     """Print the last faults before a response that does not fit."""
-    assert operation.returned is not None, "only what has returned cannot be placed"
+    assert operation.returned is not None, "a violation is a response"
     began = operation.invoked - SECOND
     near = [fault for fault in run.faults if fault.at <= operation.returned and getattr(fault, "until", fault.at) >= began]
     if near:

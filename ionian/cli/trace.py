@@ -6,6 +6,7 @@ from pathlib import Path
 
 import click
 
+from ionian.cli import USAGE_ERROR
 from ionian.cli.common import UsualCommand
 from ionian.cli.files import output_option, write_json
 from ionian.report.check import console
@@ -18,8 +19,6 @@ from model_check.behaviour.verdict import EXIT_STATUS, worst_status
 from model_check.traces.file import TraceError
 from model_check.traces.ionian.merge import merge as merged
 from model_check.traces.validate import FORMATS, check_trace
-
-_NO_TRACE = 2
 
 
 @click.group(cls=UsualCommand)
@@ -57,7 +56,7 @@ def validate(*, files: tuple[Path, ...], format_name: str | None, goes_on: bool,
                 result = check_trace(path, format_name, SHOWN_STEPS if html_file else 0, goes_on)
         except TraceError as fault:
             click.echo(f"error: {fault}", err=True)
-            statuses.add(_NO_TRACE)
+            statuses.add(USAGE_ERROR)
             continue
         except KeyboardInterrupt:
             click.echo(f"interrupted: {path} and the files after it are not checked", err=True)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
+from string import ascii_lowercase
 from urllib.parse import urlencode
 
 from spec.language import IonianError, Protocol, Scope
@@ -13,6 +14,8 @@ MOST_STEPS = 2000
 """The longest path that an address may have."""
 _LARGEST = 9
 """The largest size that an address may give to a sort, unless the command line gives a larger one."""
+_LETTERS = [first + second for first in ("", *ascii_lowercase) for second in ascii_lowercase]
+"""The names of actions in a path: a, b, ..., z, aa, ab, ..."""
 
 Move = tuple[int, int]
 """A step: the position of its action among the protocol's actions, then the position of its arguments among `Protocol.choices`."""
@@ -67,7 +70,7 @@ class Address:
         if self.recorded or not self.sizes:
             found.append(("recorded", self.recorded))
         if self.path:
-            found.append(("path", "".join(f"{_letters(action)}{choice}" for action, choice in self.path)))
+            found.append(("path", "".join(f"{_LETTERS[action]}{choice}" for action, choice in self.path)))
         if self.loop is not None:
             found.append(("loop", self.loop))
         if self.at != self.length:
@@ -110,16 +113,7 @@ def read_number(name: str, text: str, least: int, most: int) -> int:
 def _read_path(text: str) -> tuple[Move, ...]:
     if not re.fullmatch(r"([a-z]{1,2}[0-9]{1,6})*", text):
         raise IonianError("`path` must be steps such as a0b12; copy the whole address")
-    found = tuple((_position(letters), int(choice)) for letters, choice in re.findall(r"([a-z]+)([0-9]+)", text))
+    found = tuple((_LETTERS.index(letters), int(choice)) for letters, choice in re.findall(r"([a-z]+)([0-9]+)", text))
     if len(found) > MOST_STEPS:
         raise IonianError(f"`path` has {len(found):,} steps; the most are {MOST_STEPS:,}")
     return found
-
-
-def _letters(position: int) -> str:
-    """a, b, ..., z, aa, ab, ..."""
-    return (chr(96 + position // 26) if position >= 26 else "") + chr(97 + position % 26)
-
-
-def _position(letters: str) -> int:
-    return (ord(letters[0]) - 96) * 26 + ord(letters[1]) - 97 if len(letters) > 1 else ord(letters) - 97

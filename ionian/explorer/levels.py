@@ -71,7 +71,7 @@ _ONE_TERM = Scope(node=3, term=1, index=1, value=1)
 _TWO_TERMS = Scope(node=3, term=2, index=1, value=2)
 _FOUR_TERMS = Scope(node=3, term=4, index=1, value=2)
 
-_TWO_LEADERS = (*_elected("n1", "n2", 1), "n2 stands for election in term 2", *_elected("n2", "n3", 2)[1:])
+_TWO_LEADERS = (*_elected("n1", "n2", 1), *_elected("n2", "n3", 2))
 """n1 leads in term 1 and has not heard that n2 leads in term 2."""
 
 
@@ -195,8 +195,7 @@ _RAFT = (
         (
             *_elected("n1", "n2", 1),
             "client → n1 v1 (term 1)",
-            "n2 stands for election in term 2",
-            *_elected("n2", "n3", 2)[1:],
+            *_elected("n2", "n3", 2),
             "n2 → n1 RequestVote, term 2",
             "client → n2 v2 (term 2)",
             *_elected("n1", "n3", 3),

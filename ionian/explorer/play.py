@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import cache
 
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
@@ -30,18 +31,16 @@ class Game:
     def __init__(self, protocol: Protocol) -> None:
         self.protocol = protocol
         self.levels = LEVELS.get(protocol.ir.name, ()) if type(protocol).__module__.startswith("spec.") else ()
-        self._tasks: dict[int, Task] = {}
+        self.task = cache(self._task)
 
-    def task(self, number: int) -> Task:
+    def _task(self, number: int) -> Task:
         """A level by its number, from 1 on. Raises IonianError if there is none."""
         if not 1 <= number <= len(self.levels):
             raise IonianError(f"there is no level {number}; {self.protocol.ir.name} has {len(self.levels)}")
-        if number not in self._tasks:
-            level = self.levels[number - 1]
-            protocol = type(self.protocol)(level.scope)
-            start = take_captions(Behaviours(protocol), Address.of(protocol), level.start)
-            self._tasks[number] = Task(level, number, len(self.levels), start, rule_id(level.rule) if level.rule else "")
-        return self._tasks[number]
+        level = self.levels[number - 1]
+        protocol = type(self.protocol)(level.scope)
+        start = take_captions(Behaviours(protocol), Address.of(protocol), level.start)
+        return Task(level, number, len(self.levels), start, rule_id(level.rule))
 
 
 def take_captions(behaviours: Behaviours, address: Address, captions: tuple[str, ...]) -> Address:

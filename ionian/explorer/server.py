@@ -6,12 +6,14 @@ import hashlib
 import importlib.resources
 import socket
 from contextlib import suppress
+from functools import partial
 
 import uvicorn
 from jinja2 import Environment, PackageLoader, StrictUndefined
 from starlette.applications import Starlette
 from starlette.datastructures import QueryParams, UploadFile
 from starlette.middleware import Middleware
+from starlette.middleware.base import BaseHTTPMiddleware
 from starlette.requests import Request
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 from starlette.routing import Route
@@ -20,7 +22,7 @@ from ionian.explorer.address import Address, read_address, read_steps
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.files import LARGEST_FILE, TOO_LARGE, Opened, open_file, save_run
 from ionian.explorer.graph import graph_view
-from ionian.explorer.guard import Guard
+from ionian.explorer.guard import guard
 from ionian.explorer.history import history_view
 from ionian.explorer.play import Game, Task
 from ionian.explorer.recorded import RecordedBehaviours
@@ -40,16 +42,23 @@ def application(site: Site, host: str = "127.0.0.1") -> Starlette:
     places = (site.home, f"{site.home}/play/{{level:int}}")
     routes = [Route(f"{place}{page}", answer, methods=["GET", "POST"] if page == "/search" else ["GET"]) for place in places for page, answer in pages.items()]
     routes += [Route("/file/{digest}", site.opened_file), Route("/file/{digest}/run.{kind}", site.save)]
-    routes += [Route(f"{site.home}/play{end}", site.first_level) for end in ("", "/")]
-    routes += [Route("/open", site.upload, methods=["GET", "POST"]), Route("/", site.front), Route("/{file:path}", site.asset)]
-    return Starlette(routes=routes, middleware=[Middleware(Guard, host=host)], exception_handlers={IonianError: site.refuse, 404: site.lost})
+    routes += [Route(f"{site.home}/play{end}", lambda _: RedirectResponse(f"{site.home}/play/1", 303)) for end in ("", "/")]
+    routes += [Route("/", lambda _: site.lead(site.home, Address.of(site.protocol)))]
+    routes += [Route("/open", site.upload, methods=["GET", "POST"]), Route("/{file:path}", site.asset)]
+    guarded = Middleware(BaseHTTPMiddleware, dispatch=partial(guard, host))
+    return Starlette(routes=routes, middleware=[guarded], exception_handlers={IonianError: site.refuse, 404: site.lost})
 
 
-def listen(host: str, port: int) -> socket.socket:
-    """A socket that listens. With port 0, the system chooses one. Raises OSError if the port is taken or the host is not this machine."""
-    listening = socket.create_server((host, port), family=socket.AF_INET6 if ":" in host else socket.AF_INET)
-    listening.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # else a page may wait 40 ms behind its headers
-    return listening
+def listen(host: str, ports: tuple[int, ...]) -> socket.socket:
+    """A socket that listens at the first free one of some ports. With port 0, the system chooses one. Raises IonianError if none works."""
+    for port in ports:
+        try:
+            listening = socket.create_server((host, port), family=socket.AF_INET6 if ":" in host else socket.AF_INET)
+            listening.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # else a page may wait 40 ms behind its headers
+            return listening
+        except OSError as error:
+            reason = (error.strerror or "unknown host").partition(" (")[0]
+    raise IonianError(f"cannot listen at {host}, port {ports[0]}: {reason}; choose others with --host and --port")
 
 
 def serve(app: Starlette, listening: socket.socket) -> None:
@@ -85,25 +94,17 @@ class Site:
         """A template with its contents."""
         return HTMLResponse(self.templates.get_template(template).render(name=self.protocol.ir.name, levels=self.game.levels, **contents), status)
 
-    async def front(self, request: Request) -> Response:
-        """Lead to the initial state."""
-        return self.lead(self.home, Address.of(self.protocol))
-
-    async def first_level(self, request: Request) -> Response:
-        """Lead to the start of the game."""
-        return RedirectResponse(f"{self.home}/play/1", 303)
-
     def lead(self, here: str, address: Address) -> Response:
         """Send the browser to a state."""
         return RedirectResponse(f"{here}?{address.query()}", 303)
 
     def place(self, request: Request) -> tuple[str, Task | None, Protocol]:
         """Where a request belongs: the path of its states, the level of the game, and the protocol with the usual sizes there."""
-        name, level = self.protocol.ir.name, request.path_params.get("level")
+        level = request.path_params.get("level")
         if level is None:
-            return f"/{name}", None, self.protocol
+            return self.home, None, self.protocol
         task = self.game.task(level)
-        return f"/{name}/play/{level}", task, self.behaviours.protocol(task.start)
+        return f"{self.home}/play/{level}", task, self.behaviours.protocol(task.start)
 
     def address(self, request: Request, query: QueryParams) -> Address:
         """The address in a query. Without one, the start of the level or of the protocol."""

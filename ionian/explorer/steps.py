@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import ast
 import re
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import Any
 
 from ionian.explorer.address import Move
 from ionian.report.lanes import readable
-from model_check.behaviour.evaluation import guarded
+from model_check.behaviour.evaluation import guarded, outcome
 from model_check.behaviour.explain import Focus, evaluate, text_of
 from model_check.behaviour.lanes import Lanes
 from model_check.behaviour.refusal import Refusal, false_helpers, nearest_refusal, refusal
@@ -73,8 +73,7 @@ def steps_from(
         with guarded(protocol, f"a parameter of `{act.name}`", state):
             steps = choices(protocol, act, state)
         for choice, step in enumerate(steps):
-            with guarded(protocol, step, state):
-                after = protocol.outcome(state, step)
+            after = outcome(protocol, state, step)
             lane = lanes.acting(step)
             if isinstance(after, ForbiddenByRule):
                 by_rule[lane] = step
@@ -88,7 +87,8 @@ def steps_from(
                 continue  # two choices that nobody can tell apart, such as the majority that a leader asks
             shown[caption].append(after)
             if after == state:
-                impossible += _idle(protocol, state, step, caption, lane)
+                # Only if a condition of the spec is the reason. A message that has done its work needs no mention.
+                impossible += (_explained(protocol, act, reason, f"{caption}: no effect", lane) for reason in false_helpers(protocol, state, step)[:1])
             else:
                 effects = _effects(protocol, state, after, step)
                 allowed = with_rules.attempt(state, step) if with_rules else after
@@ -98,7 +98,7 @@ def steps_from(
             impossible.append(_explained(protocol, act, nearest_refusal(protocol, state, refused[lane]), act.name.replace("_", " "), lane))
         # A rule is worth a mention even if the action is possible with other arguments.
         impossible += (_explained(protocol, act, refusal(protocol, state, step), str(step), lane) for lane, step in by_rule.items() if lane in enabled)
-    return sorted(_told_apart(possible), key=lambda found: found.only_sends), impossible
+    return sorted(_with_distinct_captions(possible), key=lambda found: found.only_sends), impossible
 
 
 def _receives(act: ir.Action) -> bool:
@@ -106,13 +106,12 @@ def _receives(act: ir.Action) -> bool:
     return any(isinstance(binder.domain, ir.SetDomain) and isinstance(binder.type, RecordType) for binder in act.parameters)
 
 
-def _told_apart(steps: list[Possible]) -> list[Possible]:
+def _with_distinct_captions(steps: list[Possible]) -> list[Possible]:
     """Steps with the same caption, each with the arguments in which it differs from the others."""
-    same = Counter(step.caption for step in steps)
     found = []
     for step in steps:
-        if same[step.caption] > 1:
-            others = [other.step.arguments for other in steps if other.caption == step.caption]
+        others = [other.step.arguments for other in steps if other.caption == step.caption]
+        if len(others) > 1:
             own = [f"{name} {brief(value)}" for i, (name, value) in enumerate(step.step.arguments) if any(o[i][1] != value for o in others if len(o) > i)]
             step = replace(step, caption=f"{step.caption} ({', '.join(own)})")
         found.append(step)
@@ -179,13 +178,6 @@ def brief(value: Any) -> str:
 def words(name: str) -> str:
     """A name in the spec as words."""
     return name.replace("_", " ")
-
-
-def _idle(protocol: Protocol, state: State, step: Step, caption: str, lane: int | None) -> Iterator[Impossible]:
-    """A step without an effect, if a condition of the spec is the reason. A message that has done its work needs no mention."""
-    act = protocol.ir.action(step.action)
-    for reason in false_helpers(protocol, state, step)[:1]:
-        yield _explained(protocol, act, reason, f"{caption}: no effect", lane)
 
 
 def _explained(protocol: Protocol, act: ir.Action, reason: Refusal, what: str, lane: int | None) -> Impossible:

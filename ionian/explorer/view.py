@@ -15,11 +15,12 @@ from ionian.explorer.steps import Possible, steps_from, words
 from ionian.report.lanes import causes_in_html, lanes_in_html, readable
 from ionian.report.recording import renamed
 from model_check.behaviour.deadlock import is_deadlock
-from model_check.behaviour.endless import instances
 from model_check.behaviour.evaluation import guarded
 from model_check.behaviour.explain import Explanation, explain
 from model_check.behaviour.lanes import Lanes, for_ever
 from model_check.behaviour.trace import Trace
+from model_check.behaviour.verdict import violation
+from model_check.behaviour.wording import first_line
 from spec.language import Protocol, ir
 
 _WIDEST_CELLS = 28
@@ -124,8 +125,7 @@ def _locked(behaviours: Behaviours, address: Address, rule: str) -> list[Possibl
 
 def broken_by_loop(protocol: Protocol, trace: Trace) -> str:
     """The first temporal property that is false for an endless run; empty if there is none."""
-    temporal = (prop for prop in protocol.ir.properties if prop.kind in ir.TEMPORAL)
-    return next((found.property.name for found in instances(protocol, *temporal) if found.wrong_for_ever(trace) is not None), "")
+    return next((p.name for p in protocol.ir.properties if p.kind in ir.TEMPORAL and violation(protocol, p.name, trace)), "")
 
 
 def truths_at(protocol: Protocol, trace: Trace) -> Iterator[Truth]:
@@ -139,4 +139,4 @@ def truths_at(protocol: Protocol, trace: Trace) -> Iterator[Truth]:
         with guarded(protocol, f"property `{prop.name}`", state):
             holds = protocol.holds(prop, *pair) if trace.steps or not prop.on_step else prop.kind != "witness"
         reason = None if holds or prop.kind == "witness" else explain(protocol, prop.name, *pair)
-        yield Truth(words(prop.name), next(iter(prop.doc.splitlines()), ""), prop.kind == "witness", holds, reason)
+        yield Truth(words(prop.name), first_line(prop.doc), prop.kind == "witness", holds, reason)

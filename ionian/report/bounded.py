@@ -8,7 +8,7 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
-from ionian.report.check import print_counterexample, print_end, print_explanation, print_origin, print_steps, put, verdict_line
+from ionian.report.check import print_change, print_counterexample, print_end, print_explanation, print_origin, print_steps, put, verdict_line
 from model_check.behaviour.wording import counted, duration, number
 from model_check.bounded.bmc import BmcResult
 from model_check.bounded.counterexample import Counterexample
@@ -16,7 +16,7 @@ from model_check.bounded.induction import InductionResult
 from spec.language import ir
 
 
-def print_bmc(out: Console, result: BmcResult, *, full: bool = False, stats: bool = False, next_step: str = "") -> None:
+def print_bmc(out: Console, result: BmcResult, *, full: bool = False, stats: bool = False) -> None:
     """Print the report of bounded model checking. The options are those of `print_result`."""
     print_origin(out, result.origin)
     through = f", through states that satisfy {' and '.join(result.bounds.constraints)}" if result.bounds.constraints else ""
@@ -24,7 +24,7 @@ def print_bmc(out: Console, result: BmcResult, *, full: bool = False, stats: boo
     put(out, f"Z3 looks for a violation within {counted(result.max_depth, 'step')}{start}{through}.", 0, style="dim")
     if stats:
         _print_depths(out, result)
-    print_end(out, result, _where(result), full=full, next_step=next_step)
+    print_end(out, result, _where(result), full=full)
 
 
 def _print_depths(out: Console, result: BmcResult) -> None:
@@ -102,9 +102,7 @@ def print_counterexample_to_induction(
     elif found.images:
         what = f"No step of the abstract protocol ({found.goal}) does this" if found.steps else f"The abstract protocol ({found.goal}) does not start like this"
         put(out, f"{what}:", 0, style="bold yellow")
-        first, *rest = found.images
-        for line in (after_line for after in rest for after_line in first.diff(after)) if rest else repr(first).splitlines():
-            put(out, line, 2)
+        print_change(out, *found.images)
     else:
         put(out, "This step reads an expression that has no value:" if found.without_value else f"{word} {found.goal}", 0, style="bold yellow")
         if found.without_value:

@@ -20,12 +20,13 @@ from model_check.behaviour.lanes import diagram, for_ever
 from model_check.behaviour.progress import live
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import EXIT_STATUS, EngineResult
-from model_check.behaviour.wording import counted, duration, in_bytes, number
+from model_check.behaviour.wording import counted, duration, first_line, in_bytes, number
 from model_check.explore.check import Result
-from model_check.explore.contract import ActionCoverage, Figures, Progress
+from model_check.explore.contract import Figures, Progress
 from model_check.explore.estimate import DISK_BYTES, estimate
 from model_check.explore.gaps import Gap, gaps
 from model_check.explore.liveness.graph import temporal
+from model_check.explore.refine import RefinementResult
 from model_check.explore.simulate import Simulation
 from spec.language import State, Step
 
@@ -97,36 +98,33 @@ def put(out: Console, text: str, indent: int, *, first: int | None = None, style
         out.print(Text(line, style=style), soft_wrap=True)
 
 
-def print_result(out: Console, result: Result, *, full: bool = False, stats: bool = False, next_step: str = "") -> None:
+def print_result(out: Console, result: Result, *, full: bool = False, stats: bool = False) -> None:
     """Print the report of a check: what was searched, the counterexample, and last the verdict.
 
-    `full` shows all variables of a counterexample, `stats` the counts behind the verdict. `next_step` names the next useful command.
+    `full` shows all variables of a counterexample, `stats` the counts behind the verdict.
     """
     print_origin(out, result.origin)
     put(out, _searched(result), 0, style="dim")
     for warning in result.warnings:
         put(out, f"warning: {warning}", 0, style="yellow")
     if stats:
-        out.print()
-        print_coverage(out, result.coverage)
-        print_witnesses(out, result.witnesses)
+        _print_coverage(out, result)
         _print_constraints(out, result)
         put(out, _figures(result), 0)
-    print_end(out, result, _where(result), full=full, next_step=next_step)
+    print_end(out, result, _where(result), full=full)
 
 
-def print_end(out: Console, result: EngineResult, where: str, *, full: bool, next_step: str) -> None:
-    """Print the end of a report: the counterexample, the verdict with its meaning, and the next useful command."""
+def print_end(out: Console, result: EngineResult, where: str, *, full: bool) -> None:
+    """Print the end of a report: the counterexample or the actions that were never taken, then the verdict with its meaning."""
     if result.trace is not None and result.explanation is not None:
         out.print()
         print_counterexample(out, result.trace, result.explanation, full=full)
-    elif isinstance(result, Figures):
-        print_gaps(out, result.coverage)
+    elif isinstance(result, Figures) and (never := [name for name, count in result.coverage.items() if count.enabled == 0]):
+        put(out, f"never taken: {', '.join(never)}", 0, style="yellow")
     out.print()
     for line in verdict_line(result.verdict, where).wrap(out, out.width):
         line.rstrip()
         out.print(line)
-    print_next(out, next_step)
 
 
 def print_origin(out: Console, origin: Origin) -> None:
@@ -209,7 +207,7 @@ def print_counterexample(out: Console, trace: Trace, explanation: Explanation, *
 
 def print_explanation(out: Console, found: Explanation) -> None:
     """Print a violated property: its meaning, the failing conjunct with its place, and the values that falsify it."""
-    put(out, f"{found.doc.splitlines()[0] if found.doc else found.property}  ({found.place})", 0, style="bold")
+    put(out, f"{first_line(found.doc) or found.property}  ({found.place})", 0, style="bold")
     put(out, f"false: {found.conjunct}  ({found.conjunct_place})", 2)
     if found.given:
         put(out, f"given: {' and '.join(found.given)}", 2)
@@ -236,28 +234,17 @@ def _difference(found: Explanation) -> str:
     return f"Not the same {sides[0][1]}: {', '.join(different)} differs. In this small scope, both have {', '.join(same)}." if same else ""
 
 
-def print_gaps(out: Console, coverage: dict[str, ActionCoverage]) -> None:
-    """Print the actions that were never taken. Without them, the verdict may say little."""
-    never = [name for name, count in coverage.items() if count.enabled == 0]
-    if never:
-        put(out, f"never taken: {', '.join(never)}", 0, style="yellow")
-
-
-def print_coverage(out: Console, coverage: dict[str, ActionCoverage]) -> None:
-    """Print how often each action was evaluated and enabled, and how many new states it led to."""
+def _print_coverage(out: Console, result: Figures) -> None:
+    """Print how often each action was evaluated and enabled, and how many new states it led to. Then the witnesses that were reached."""
     table = Table(box=None, pad_edge=False)
     table.add_column("action", overflow="fold")
     for heading in ("evaluated", "enabled", "new states"):
         table.add_column(heading, justify="right")
-    for name, count in coverage.items():
+    for name, count in result.coverage.items():
         table.add_row(Text(name), number(count.evaluated), number(count.enabled), number(count.new))
+    out.print()
     out.print(table)
-
-
-def print_witnesses(out: Console, witnesses: dict[str, int | None]) -> None:
-    """Print the witnesses that were reached, with their depth."""
-    reached = [f"{name} (depth {depth})" for name, depth in witnesses.items() if depth is not None]
-    if reached:
+    if reached := [f"{name} (depth {depth})" for name, depth in result.witnesses.items() if depth is not None]:
         put(out, f"witnesses reached: {', '.join(reached)}", 0)
 
 
@@ -266,7 +253,7 @@ def _print_constraints(out: Console, result: Result) -> None:
     if result.origin.protocol is not None:
         for constraint in result.origin.protocol.ir.of_kind("constraint"):
             if constraint.name in result.bounds.constraints:
-                put(out, f"constraint {constraint.name}: {constraint.doc.splitlines()[0] if constraint.doc else 'not documented'}", 0)
+                put(out, f"constraint {constraint.name}: {first_line(constraint.doc) or 'not documented'}", 0)
 
 
 def _figures(result: Result) -> str:
@@ -288,9 +275,8 @@ def _where(result: Result) -> str:
         return f"{result.property} after {counted(len(result.trace.steps), 'step')}{_shortest(result)}"
     if result.verdict == "inconclusive":
         return f"stopped: {result.stopped}; " + ("no violation so far" if result.distinct_states else "nothing was checked yet")
-    own = [name for name in result.properties if name not in (TYPE_INVARIANT, DEADLOCK)]
-    endless = _endless(result)
-    own = [name for name in own if name not in endless]
+    endless = [] if result.origin.protocol is None else [p.name for p in temporal(result.origin.protocol) if p.name in result.properties]
+    own = [name for name in result.properties if name not in (TYPE_INVARIANT, DEADLOCK, *endless)]
     states = "state within the bounds above" if result.bounds else "reachable state of this scope"
     groups = ((own, states), (endless, "fair run"))
     checked = ", and ".join(f"{counted(len(names), 'property', 'properties')}, in every {where}" for names, where in groups if names)
@@ -298,11 +284,6 @@ def _where(result: Result) -> str:
         checked = f"no deadlock in any {states}" if result.properties == (DEADLOCK,) else "no error was found, but the spec has no property to check"
     missed = "; ".join(map(_gap, gaps(result)))
     return checked + (f"; but {missed}" if missed else "")
-
-
-def _endless(result: Result) -> list[str]:
-    """The temporal properties that were checked."""
-    return [] if result.origin.protocol is None else [p.name for p in temporal(result.origin.protocol) if p.name in result.properties]
 
 
 def _gap(gap: Gap) -> str:
@@ -322,27 +303,48 @@ def _shortest(result: Result) -> str:
 
 def print_images(out: Console, abstract: str, trace: Trace, images: tuple[State, ...]) -> None:
     """Print the last step of a trace (or its initial state) as seen in the abstract protocol, which does not allow it."""
-    if len(images) < 2:
-        put(out, f"{abstract} does not start in this state:", 0, style="bold")
-        lines = repr(images[0]).splitlines()
-    else:
-        put(out, f"No step of {abstract} does what step {len(trace.steps)} does to its state:", 0, style="bold")
-        lines = images[0].diff(images[1])
-    for line in lines:
+    what = f"No step of {abstract} does what step {len(trace.steps)} does to its state" if images[1:] else f"{abstract} does not start in this state"
+    put(out, f"{what}:", 0, style="bold")
+    print_change(out, *images)
+
+
+def print_change(out: Console, before: State, after: State | None = None) -> None:
+    """Print what changes between two states, or all of a single state."""
+    for line in repr(before).splitlines() if after is None else before.diff(after):
         put(out, line, 2)
 
 
-def print_simulation(out: Console, result: Simulation, *, full: bool = False, stats: bool = False, next_step: str = "") -> None:
+def print_refinement(out: Console, result: RefinementResult, *, full: bool, stats: bool) -> None:
+    """Print the report: what was compared, the counterexample with its last step in the abstract protocol, and the verdict."""
+    print_origin(out, result.origin)
+    depth = "" if result.bounds.max_depth is None else f", at most {result.bounds.max_depth} steps deep"
+    compared = f"{counted(result.distinct_states, 'state')}, {counted(result.transitions, 'step')} compared with {result.abstract}"
+    put(out, ", ".join([compared, *reductions(result.symmetry, result.eager), duration(result.seconds)]) + depth, 0, style="dim")
+    if stats:
+        put(out, f"{result.engine} engine, mapping `{result.mapping}`, depth {result.depth}", 0)
+    out.print()
+    if result.trace is not None:
+        print_trace(out, result.trace, full=full)
+        out.print()
+        print_images(out, result.abstract, result.trace, result.images)
+        out.print()
+    where = {
+        "holds": f"every step is a step of {result.abstract} or a stutter, in every reachable state of this scope{depth}",
+        "violated": f"step {len(result.trace.steps) if result.trace else 0} is no step of {result.abstract}",
+        "inconclusive": f"stopped: {result.stopped}",
+    }
+    out.print(verdict_line(result.verdict, where[result.verdict]))
+
+
+def print_simulation(out: Console, result: Simulation, *, full: bool = False, stats: bool = False) -> None:
     """Print the report of random walks. The options are those of `print_result`."""
     print_origin(out, result.origin)
     walked = f"{counted(result.walks, 'walk')}, {counted(result.steps, 'step')}, {counted(result.distinct_states, 'state')}"
     put(out, f"{walked}, seed {result.seed}, {duration(result.compile_seconds + result.seconds)}", 0, style="dim")
     if stats:
-        out.print()
-        print_coverage(out, result.coverage)
-        print_witnesses(out, result.witnesses)
+        _print_coverage(out, result)
     where = {"violated": f"{result.property} in walk {result.walks}; a shorter run may exist", "inconclusive": f"stopped: {result.stopped}"}
-    print_end(out, result, where.get(result.verdict, "in these walks; other runs were not checked"), full=full, next_step=next_step)
+    print_end(out, result, where.get(result.verdict, "in these walks; other runs were not checked"), full=full)
 
 
 def print_next(out: Console, text: str) -> None:

@@ -37,15 +37,15 @@ def print_result(out: Console, result: Result) -> None:
     print_verdict_on_file(out, result.verdict, where)
 
 
-def print_violation(out: Console, result: Result, departure: NonLinearizable) -> None:
+def print_violation(out: Console, result: Result, violation: NonLinearizable) -> None:
     """Print an order of the operations before the response that does not fit, then that response and the reason."""
-    operation, model = departure.operation, departure.model
+    operation, model = violation.operation, violation.model
     reason = ""
-    if departure.orders:
-        order = departure.orders[0]
+    if violation.orders:
+        order = violation.orders[0]
         value = final_state(order, model)
         _print_order(out, order, value, "" if operation.key is None else f" of key {shown(operation.key)}")
-        _print_alternatives(out, result, departure)
+        _print_alternatives(out, result, violation)
         reason = f": {model.refusal(value, operation)}"
         out.print()
     put(out, f"{_placed(operation)} does not fit{reason}.", 0, style="bold")
@@ -72,12 +72,12 @@ def _print_order(out: Console, order: Sequence[Operation], value: str | int | No
     put(out, f"Then the value{of_key} is {shown(value)}.", 0)
 
 
-def _print_alternatives(out: Console, result: Result, departure: NonLinearizable) -> None:
+def _print_alternatives(out: Console, result: Result, violation: NonLinearizable) -> None:
     """Print the values after other orders, and the operations that could have come next."""
-    others = [shown(final_state(order, departure.model)) for order in departure.orders[1:]]
+    others = [shown(final_state(order, violation.model)) for order in violation.orders[1:]]
     if others:
         put(out, f"Other orders lead to the value {_listed(others, ' or ')}. The response does not fit there either.", 0)
-    pending = [_placed(operation) for operation in _pending(result, departure, departure.orders[0])]
+    pending = [_placed(operation) for operation in _pending(result, violation, violation.orders[0])]
     if pending:
         put(out, f"Pending at that time, and of no help: {_listed(pending, ', ')}.", 0)
 
@@ -93,10 +93,10 @@ def _placed(operation: Operation) -> str:
     return f"{operation} ({operation.place})"
 
 
-def _pending(result: Result, departure: NonLinearizable, order: Iterable[Operation]) -> list[Operation]:
+def _pending(result: Result, violation: NonLinearizable, order: Iterable[Operation]) -> list[Operation]:
     """The other operations that could have come next: they had been invoked, and are not in the order."""
     # In an order, a pending operation has an unknown result, so it is another object with the same client and line.
-    placed, model, last = {(o.client, o.line) for o in order}, result.model, departure.operation
+    placed, model, last = {(o.client, o.line) for o in order}, result.model, violation.operation
     return [o for o in result.history.operations if (o.client, o.line) not in placed and o is not last and o.key == last.key and _is_pending(o, last, model)]
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import textwrap
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from html import escape
 
 from rich.console import Console
@@ -118,11 +118,8 @@ def _cell(text: str, before: tuple[str, ...], lane: int, acting: bool) -> str:
 
 def _wires(sender: int, receiver: int) -> dict[int, str]:
     """The classes of the cells that a message crosses. It leaves the sender's lane and ends in the receiver's."""
-
-    def classes() -> Iterator[tuple[int, str]]:
-        first, last = sorted((sender, receiver))
-        yield from ((lane, "across") for lane in range(first + 1, last))
-        yield sender, "to-right" if sender < receiver else "to-left"
-        yield receiver, "from-left" if sender < receiver else "from-right"
-
-    return dict(classes()) if sender != receiver else {}
+    if sender == receiver:
+        return {}
+    first, last = sorted((sender, receiver))
+    leaves, arrives = ("to-right", "from-left") if sender < receiver else ("to-left", "from-right")
+    return dict.fromkeys(range(first + 1, last), "across") | {sender: leaves, receiver: arrives}

@@ -12,6 +12,8 @@ from rich.text import Text
 from impl.latency.outage import ROUND_TRIPS
 from impl.latency.study import Cost, Figure, Settings, Study, percentile
 from impl.latency.topology import MICROSECONDS, Topology
+from impl.simulation.latency import SECOND
+from model_check.behaviour.wording import counted
 
 
 def print_answer(out: Console, study: Study, settings: Settings) -> None:
@@ -19,7 +21,7 @@ def print_answer(out: Console, study: Study, settings: Settings) -> None:
     for line in _answer(study, settings):
         out.print(Text(line))
     out.print()
-    _print_table(out, _costs(study))
+    _print_costs(out, study)
     out.print(Text("* Calculated, not measured. Clock drift can make lease reads stale."))
     out.print()
     out.print(Text(_election_timeout(study)))
@@ -30,17 +32,16 @@ def _answer(study: Study, settings: Settings) -> Iterator[str]:
     beside, elsewhere = _range(study.cost("raft", leader) for leader in study.leaders)
     place = ", depending on which node leads" if _time(beside[0]) != _time(beside[-1]) else ""
     yield f"A write takes {_span(beside)} beside the leader{place}."
-    region = "zone" if _has_zones(study) else "region"
-    yield (f"From another {region}, it takes {_span(elsewhere)}. " if elsewhere else "") + _fsync(study, settings)
+    yield (f"From another {_region(study)}, it takes {_span(elsewhere)}. " if elsewhere else "") + _fsync(study, settings)
     typical, worst = percentile(study.outages, 50), study.outages[-1]
     yield f"After a leader crash, writes fail for {_time(typical)} (worst of {settings.crashes:,} crashes: {_time(worst)})."
     if study.indispensable:
         yield f"Writes stop if {' or '.join(study.indispensable)} is lost."
 
 
-def _has_zones(study: Study) -> bool:
-    """Whether the topology calls its regions zones."""
-    return all(region.startswith("zone") for region in study.deployment.topology.regions)
+def _region(study: Study) -> str:
+    """The topology's word for its regions."""
+    return "zone" if all(region.startswith("zone") for region in study.deployment.topology.regions) else "region"
 
 
 def _fsync(study: Study, settings: Settings) -> str:
@@ -57,8 +58,8 @@ def _election_timeout(study: Study) -> str:
     return f"The outage grows with --election-timeout (here {_exact(study.election_timeout)}). Your disk: --fsync MS."
 
 
-def _costs(study: Study) -> Table:
-    """A table of writes with the leader at its best and at its worst place, and of reads over all its places."""
+def _print_costs(out: Console, study: Study) -> None:
+    """Print a table of writes with the leader at its best and at its worst place, and of reads over all its places."""
     leaders = study.leaders
     best, worst = leaders[0], leaders[-1]
     writes = {"write": best} if study.wait(best) == study.wait(worst) else {f"write, best place: {best}": best, f"write, worst place: {worst}": worst}
@@ -66,10 +67,10 @@ def _costs(study: Study) -> Table:
     costs["read (ReadIndex)"] = [study.cost("read-index", leader) for leader in leaders]
     costs["read with a leader lease *"] = [study.lease_cost(leader) for leader in leaders]
     costs["read at any node, may be stale *"] = [Cost(0, (0,) * (len(leaders) - 1))]
-    elsewhere = [f"from another {'zone' if _has_zones(study) else 'region'}"] if len(leaders) > 1 else []
+    elsewhere = [f"from another {_region(study)}"] if len(leaders) > 1 else []
     headers = (f"{len(study.deployment.places)} nodes, medians", "beside the leader", *elsewhere)
     rows = ((name, *(_span(times) for times in _range(found) if times)) for name, found in costs.items())
-    return _table(headers, rows, gap=3)
+    _print_table(out, headers, rows, gap=3)
 
 
 def _range(costs: Iterable[Cost]) -> tuple[list[int], list[int]]:
@@ -88,7 +89,7 @@ def _time(microseconds: int) -> str:
     """A measured time, rounded to a useful number of digits."""
     if not microseconds:
         return "0 ms"
-    time, unit = (microseconds / _SECOND, "s") if microseconds >= _SECOND else (microseconds / MICROSECONDS, "ms")
+    time, unit = (microseconds / SECOND, "s") if microseconds >= SECOND else (microseconds / MICROSECONDS, "ms")
     return f"{time:.1g} {unit}" if time < 0.95 else f"{time:.1f} {unit}" if time < 9.95 else f"{time:.0f} {unit}"
 
 
@@ -97,18 +98,11 @@ def _exact(microseconds: int) -> str:
     return f"{microseconds / MICROSECONDS:g} ms"
 
 
-_SECOND = 1000 * MICROSECONDS
-
-
 def print_heading(out: Console, topology: Topology, settings: Settings) -> None:
     """Print what all tables have in common."""
-    out.print(Text(topology.name, style="bold") + Text(f"  milliseconds; {_settings(topology, settings)}", style="not bold"), soft_wrap=True)
-
-
-def _settings(topology: Topology, settings: Settings) -> str:
-    count = f"{settings.operations:,} operation{'s' * (settings.operations != 1)}"
-    times = f"p50 and p99 of {count}" if topology.has_jitter else f"no jitter, {count}"
-    return f"{times}, seed {settings.seed}, an fsync takes {_exact(settings.fsync)}"
+    times = f"{'p50 and p99 of' if topology.has_jitter else 'no jitter,'} {counted(settings.operations, 'operation')}"
+    common = f"{times}, seed {settings.seed}, an fsync takes {_exact(settings.fsync)}"
+    out.print(Text(topology.name, style="bold") + Text(f"  milliseconds; {common}", style="not bold"), soft_wrap=True)
 
 
 def print_study(out: Console, study: Study) -> None:
@@ -119,13 +113,7 @@ def print_study(out: Console, study: Study) -> None:
     for title, headers, rows in (("Under a stable leader", _LED, _led(study)), ("Without a leader", _LEADERLESS, _leaderless(study))):
         out.print()
         out.print(Text(title))
-        _print_table(out, _table(headers, rows))
-
-
-def _print_table(out: Console, table: Table) -> None:
-    """Print a table at its full width, even on a narrow terminal."""
-    table.width = Measurement.get(out, out.options.update_width(_WIDEST), table).maximum
-    out.print(table, crop=False)
+        _print_table(out, headers, rows)
 
 
 _WIDEST = 1000
@@ -137,13 +125,15 @@ _LED = (
 _LEADERLESS = ("\n\nclient", "write,\nSingle-Decree\nmin", "\n\np50", "\n\np99", "read by\na quorum\nmin", "\n\np50", "\n\np99")
 
 
-def _table(headers: tuple[str, ...], rows: Iterator[tuple[str, ...]], gap: int = 1) -> Table:
+def _print_table(out: Console, headers: tuple[str, ...], rows: Iterator[tuple[str, ...]], gap: int = 1) -> None:
+    """Print a table at its full width, even on a narrow terminal."""
     table = Table(box=None, padding=(0, gap, 0, 0), pad_edge=False, header_style="bold")
     for header in headers:
         table.add_column(header, justify="left" if header.endswith(("\nleader", "\nclient", "medians")) else "right", no_wrap=True)
     for row in rows:
         table.add_row(*row)
-    return table
+    table.width = Measurement.get(out, out.options.update_width(_WIDEST), table).maximum
+    out.print(table, crop=False)
 
 
 def _led(study: Study) -> Iterator[tuple[str, ...]]:

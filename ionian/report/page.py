@@ -17,6 +17,7 @@ from model_check.behaviour.itf import Json
 from model_check.behaviour.lanes import Diagram, diagram, for_ever
 from model_check.behaviour.trace import Trace
 from model_check.behaviour.verdict import confirm
+from model_check.behaviour.wording import first_line
 from model_check.explore.refine import refused_images
 from spec.language import Protocol, State, ir
 from spec.language.types import RecordType, SetType
@@ -89,7 +90,7 @@ def _reason(protocol: Protocol, trace: Trace) -> Json:
     _, found = confirm(protocol, trace.violates, trace)
     return {
         "name": found.property,
-        "doc": next(iter(found.doc.splitlines()), "") + ("" if trace.loop is None else f" In this run, {for_ever(trace.loop, len(trace.steps))}."),
+        "doc": first_line(found.doc) + ("" if trace.loop is None else f" In this run, {for_ever(trace.loop, len(trace.steps))}."),
         "false": found.conjunct,
         "place": found.conjunct_place,
         "given": list(found.given),

@@ -171,27 +171,19 @@ def first_sentence(doc: str) -> str:
 # --- The tables behind the verdict
 
 
-def matrix_lines(cells: list[tuple[str, str]], results: dict[tuple[str, str], str]) -> list[Text]:
-    """The table of obligations: one line for each lemma, one column for each action."""
-    actions, lemmas = list(dict.fromkeys(a for a, _ in cells)), list(dict.fromkeys(lemma for _, lemma in cells))
-    width = max(len(lemma) for lemma in lemmas)
-    lines = [Text(f"{'':{width}}  " + " ".join(f"{n:>2}" for n in range(1, len(actions) + 1)), style="dim")]
-    for lemma in lemmas:
-        line = Text(f"{lemma:{width}}  ")
-        for action in actions:
-            mark, style = _MARKS[results[action, lemma]] if (action, lemma) in results else (" ", "")
-            line.append(f" {mark} ", style=style)
-        line.rstrip()
-        lines.append(line)
-    return lines
-
-
 def _print_stats(out: Console, proof: Proof) -> None:
+    """Print the table of obligations, with one line for each lemma and one column for each action. Then the solver's figures."""
     results = {(f.obligation.action, f.obligation.lemma): f.result for f in proof.outcomes}
+    actions, lemmas = dict.fromkeys(action for action, _ in results), dict.fromkeys(lemma for _, lemma in results)
+    width = max(map(len, lemmas))
     out.print()
-    for line in matrix_lines(list(results), results):
+    out.print(Text(f"{'':{width}}  " + " ".join(f"{n:>2}" for n in range(1, len(actions) + 1)), style="dim"), soft_wrap=True)
+    for lemma in lemmas:
+        marks = (Text(*_MARKS[results[action, lemma]]) if (action, lemma) in results else Text(" ") for action in actions)
+        line = Text(f"{lemma:{width}}   ") + Text("  ").join(marks)
+        line.rstrip()
         out.print(line, soft_wrap=True)
-    put(out, "actions: " + ", ".join(f"{n} {a}" for n, a in enumerate(dict.fromkeys(a for a, _ in results), start=1)), 0)
+    put(out, "actions: " + ", ".join(f"{n} {a}" for n, a in enumerate(actions, start=1)), 0)
     put(out, "· proved, x a counterexample to induction exists, ? not decided, - not tried", 0, style="dim")
     out.print()
     queries = sum(len(f.support) for f in proof.outcomes if f.discharged)

@@ -9,11 +9,6 @@ from model_check.behaviour.explain import shown_place
 from spec.language import Step, ir
 
 
-def written(act: ir.Action) -> set[str]:
-    """The variables that an action assigns to, directly or in a procedure."""
-    return {variable for variable, _ in writes(act.body)}
-
-
 def acting_node(act: ir.Action) -> str | None:
     """The parameter for the node that takes the step: the action writes its entries, or at least reads them. None if there is none."""
     names = {b.name for b in act.parameters}
@@ -37,14 +32,14 @@ def place_of_change(protocol: ir.ProtocolIR, steps: Sequence[Step], variable: st
 
     Empty if no step changes it.
     """
-    act = next((act for step in reversed(steps) if variable in written(act := protocol.action(step.action))), None)
+    act = next((act for step in reversed(steps) if variable in ir.written(act := protocol.action(step.action))), None)
     if act is None:
         return ""
     owner: ir.Action | ir.Procedure = act
     while True:
         items = [item for statement in owner.body for item in ir.walk(statement, into_helpers=False)]
         stores = [item for item in items if isinstance(item, (ir.Store, ir.Insert, ir.Remove)) and item.variable == variable]
-        parts = [item.procedure for item in items if isinstance(item, ir.Perform) and variable in {name for name, _ in writes(item.procedure.body)}]
+        parts = [item.procedure for item in items if isinstance(item, ir.Perform) and variable in ir.written(item)]
         if len(stores) + len(parts) != 1:
             return shown_place(owner.place.file, owner.place.line)
         if stores:

@@ -54,6 +54,12 @@ def _values_in(line: str, state: State | None) -> str:
     return "\nin a state with\n" + "\n".join(f"  {name} = {show(value)}" for name, value in named or state.items())
 
 
+def outcome(protocol: Protocol, state: State, step: Step) -> State | NotEnabled:
+    """Like `Protocol.outcome`, but an expression without a value is reported with its step and place."""
+    with guarded(protocol, step, state):
+        return protocol.outcome(state, step)
+
+
 def attempts(protocol: Protocol, state: State) -> Iterator[tuple[Step, State | NotEnabled]]:
     """The step for each argument tuple of each action, in order, with the state after it, or with the reason why it is not enabled."""
     # Like Protocol.successors, which leaves out disabled tuples and does not name a step without a value.
@@ -61,9 +67,7 @@ def attempts(protocol: Protocol, state: State) -> Iterator[tuple[Step, State | N
         with guarded(protocol, f"a parameter of `{act.name}`", state):
             steps = protocol.choices(act, state)
         for step in steps:
-            with guarded(protocol, step, state):
-                found = protocol.outcome(state, step)
-            yield step, found
+            yield step, outcome(protocol, state, step)
 
 
 def successors(protocol: Protocol, state: State) -> Iterator[tuple[Step, State]]:
@@ -73,10 +77,7 @@ def successors(protocol: Protocol, state: State) -> Iterator[tuple[Step, State]]
 
 def leads(protocol: Protocol, before: State, step: Step, after: State) -> bool:
     """Whether a step is enabled in `before` and leads to `after`."""
-    try:
-        return protocol.step(before, step) == after
-    except NotEnabled:
-        return False
+    return protocol.attempt(before, step) == after
 
 
 def well_typed(protocol: Protocol, state: State) -> bool:

@@ -54,6 +54,11 @@ class Focus:
     denied: str = ""
     """The outermost helper that was found to be false, in words: its docstring after "Whether", with the arguments filled in."""
 
+    def can_evaluate(self, part: ast.expr) -> bool:
+        """Whether a part has a value here. In `any(self.on[s] for s in Switch)`, `self.on[s]` has none."""
+        inner = {n.target.id for n in ast.walk(self.node) if isinstance(n, ast.comprehension) and isinstance(n.target, ast.Name)}
+        return not any(isinstance(n, ast.Name) and n.id in inner for n in ast.walk(part))
+
 
 def explain(protocol: Protocol, name: str, state: State, after: State | None = None, *, arguments: tuple[Any, ...] = ()) -> Explanation:
     """Why a property (or the type invariant) is false in a state, or for the step from `state` to `after`."""
@@ -69,7 +74,7 @@ def explain(protocol: Protocol, name: str, state: State, after: State | None = N
     place = shown_place(prop.place.file, prop.place.line)
     if focus is None:
         return Explanation(name, prop.doc, place, name, place, (), tuple((b.name, show(a)) for b, a in zip(prop.parameters, arguments, strict=True)))
-    return Explanation(name, prop.doc, place, text_of(focus.node, focus.file), shown_place(focus.file, focus.node.lineno), focus.given, tuple(_values(focus)))
+    return Explanation(name, prop.doc, place, text_of(focus.node, focus.file), shown_place(focus.file, focus.node.lineno), focus.given, _values(focus))
 
 
 def _explain_types(protocol: Protocol, state: State) -> Explanation:
@@ -102,9 +107,9 @@ def body_of(cls: type, name: str, arguments: list[Any]) -> Focus | None:
     source = Source.of(owner)
     tree = next(f for f in source.class_tree(owner.__name__).body if isinstance(f, ast.FunctionDef) and f.name == name)
     parameters = [a.arg for a in tree.args.args]
-    names = dict(zip(parameters, arguments, strict=True))
-    states = tuple(n for n, v in names.items() if isinstance(v, cls))
-    bound = [n for n in parameters if n not in states]
+    given = dict(zip(parameters, arguments, strict=True))
+    states = tuple(n for n, v in given.items() if isinstance(v, cls))
+    names, bound = {**source.names, **given}, [n for n in parameters if n not in states]
     defined: dict[str, ast.expr] = {}
     for statement in tree.body:
         match statement:
@@ -112,10 +117,9 @@ def body_of(cls: type, name: str, arguments: list[Any]) -> Focus | None:
                 continue
             case ast.Assign(targets=[ast.Name(id=local)], value=value):
                 defined[local] = value
-                names[local] = evaluate(value, {**source.names, **names})
-                bound.append(local)
+                names[local] = evaluate(value, names)
             case ast.Return(value=ast.expr() as value):
-                return Focus(value, {**source.names, **names}, tuple(bound), states, source.file, (), defined)
+                return Focus(value, names, (*bound, *defined), states, source.file, (), defined)
             case _:
                 return None
     return None
@@ -142,10 +146,8 @@ def narrow(focus: Focus, value: bool) -> Focus:
         case ast.IfExp(test=test, body=then, orelse=otherwise):
             return narrow(_at(focus, then if evaluate(test, focus.names) else otherwise), value)
         case ast.Call(func=ast.Name(id="all" | "any" as quantifier), args=[ast.GeneratorExp() as generator]) if (quantifier == "any") is value:
-            for names, bound in _bindings(generator.generators, focus.names):
-                if bool(evaluate(generator.elt, names)) is value:
-                    filters = tuple(text_of(test, focus.file) for part in generator.generators for test in part.ifs)
-                    inside = replace(focus, node=generator.elt, names=names, bound=(*focus.bound, *bound), given=(*focus.given, *filters))
+            for inside in _bindings(generator.generators, _at(focus, generator.elt)):
+                if bool(evaluate(inside.node, inside.names)) is value:
                     return narrow(inside, value)
             return focus
         case ast.Call(func=ast.Attribute(value=ast.Name(id=owner), attr=name), args=arguments) if owner in focus.states:
@@ -189,43 +191,35 @@ def _at(focus: Focus, node: ast.expr) -> Focus:
     return replace(focus, node=node)
 
 
-def _bindings(generators: list[ast.comprehension], names: dict[str, Any]) -> Iterator[tuple[dict[str, Any], tuple[str, ...]]]:
-    """All bindings of a comprehension's variables that pass its filters, in order."""
+def _bindings(generators: list[ast.comprehension], focus: Focus) -> Iterator[Focus]:
+    """The focus with each binding of a comprehension's variables that passes its filters, in order."""
     if not generators:
-        yield names, ()
+        yield focus
         return
     generator, *rest = generators
-    assert isinstance(generator.target, ast.Name)
-    over = evaluate(generator.iter, names)
+    name, over = ast.unparse(generator.target), evaluate(generator.iter, focus.names)
+    given = (*focus.given, *(text_of(test, focus.file) for test in generator.ifs))
     # Take sets in the order of their elements, not of their hashes. Then the explanation is the same every time.
     for element in sorted(over, key=sort_key) if isinstance(over, frozenset | set) else over:
-        inner = {**names, generator.target.id: element}
-        if all(evaluate(test, inner) for test in generator.ifs):
-            for found, bound in _bindings(rest, inner):
-                yield found, (generator.target.id, *bound)
+        inner = replace(focus, names={**focus.names, name: element}, bound=(*focus.bound, name), given=given)
+        if all(evaluate(test, inner.names) for test in generator.ifs):
+            yield from _bindings(rest, inner)
 
 
-def _values(focus: Focus) -> Iterator[tuple[str, str]]:
+def _values(focus: Focus) -> tuple[tuple[str, str], ...]:
     """The bound names in the order of their binding, then the parts of the state that the focus reads."""
-    for name in dict.fromkeys(focus.bound):
-        yield name, show(focus.names[name])
-    inner = {n.target.id for n in ast.walk(focus.node) if isinstance(n, ast.comprehension) and isinstance(n.target, ast.Name)}
+    found = {name: show(focus.names[name]) for name in focus.bound}
     # Of a log, show the entry that is read, not the whole log.
     elements = {id(n.value): n for n in ast.walk(focus.node) if isinstance(n, ast.Subscript)}
-    shown: set[str] = set()
     for node in reads(focus.node, focus.states):
         read = elements.get(id(node), node)
-        # In `self.on[s]`, s may be bound within the expression and have no value here. Then show the whole variable.
-        while isinstance(read, ast.Subscript) and {n.id for n in ast.walk(read) if isinstance(n, ast.Name)} & inner:
+        while isinstance(read, ast.Subscript) and not focus.can_evaluate(read):
             read = read.value
-        text = text_of(read, focus.file)
-        if text not in shown:
-            shown.add(text)
-            try:
-                yield text, show(evaluate(read, focus.names))
-            except Undefined:
-                # The expression is in a branch that was not taken.
-                yield text, "no value"
+        try:
+            found[text_of(read, focus.file)] = show(evaluate(read, focus.names))
+        except Undefined:  # the expression is in a branch that was not taken
+            found[text_of(read, focus.file)] = "no value"
+    return tuple(found.items())
 
 
 def reads(node: ast.AST, states: tuple[str, ...]) -> Iterator[ast.expr]:
@@ -233,9 +227,7 @@ def reads(node: ast.AST, states: tuple[str, ...]) -> Iterator[ast.expr]:
     match node:
         case ast.Call(func=ast.Attribute(value=ast.Name(id=owner)), args=arguments) if owner in states:
             yield from itertools.chain.from_iterable(reads(a, states) for a in arguments)
-        case ast.Subscript(value=ast.Attribute(value=ast.Name(id=owner))) if owner in states:
-            yield node
-        case ast.Attribute(value=ast.Name(id=owner)) if owner in states:
+        case ast.Subscript(value=ast.Attribute(value=ast.Name(id=owner))) | ast.Attribute(value=ast.Name(id=owner)) if owner in states:
             yield node
         case _:
             for child in ast.iter_child_nodes(node):

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import itertools
-import math
 import re
-from collections.abc import Iterator
 from dataclasses import dataclass
 
 from spec.language import Protocol, SpecError, Step, ir
 from spec.language.errors import nearest_or
-from spec.language.types import EnumType, SortType, Type
-from spec.language.values import elements, show, sort_key
+from spec.language.types import elements_of
+from spec.language.values import show, sort_key
 
 
 @dataclass(frozen=True)
@@ -42,7 +40,7 @@ class Fairness:
         for name in without:
             if name not in self.declared:
                 raise SpecError(f"{protocol.ir.name} has no fairness for `{name}`; it has some for {', '.join(self.declared) or 'no action'}")
-        self.ignored = frozenset(number for name in without for number in self._numbers(self.declared[name]))
+        self.ignored = frozenset(number for number, name in enumerate(self.names) if name.partition("(")[0] in without)
         """The numbers of the conditions that do not count."""
 
     def _declare(self, text: str, strong: bool) -> None:
@@ -60,22 +58,12 @@ class Fairness:
             if name not in binders or not isinstance(binders[name].domain, ir.SortDomain):
                 message = f"fairness: `{text}`: `{name}` is not a parameter of `{found[1]}` that goes through a sort; leave it out"
                 raise SpecError(message, place.file, place.line, place.column)
-        values = [(name, list(self._values(binders[name].type))) for name in wanted]
+        values = [(name, elements_of(binders[name].type, self.protocol.context.sizes)) for name in wanted]
         self.declared[found[1]] = Declaration(found[1], tuple((name, len(of)) for name, of in values), strong, len(self.names))
         for chosen in itertools.product(*(of for _, of in values)):
-            arguments = ", ".join(f"{name}={value}" for (name, _), value in zip(values, chosen, strict=True))
+            arguments = ", ".join(f"{name}={show(value)}" for (name, _), value in zip(values, chosen, strict=True))
             self.names.append(f"{found[1]}({arguments})" if arguments else found[1])
             self.strong.append(strong)
-
-    def _values(self, type_: Type) -> Iterator[str]:
-        """The values of a parameter, in order."""
-        match type_:
-            case SortType(cls=cls):
-                return map(show, elements(cls, self.protocol.context.sizes[cls]))
-            case EnumType(cls=cls):
-                return map(show, cls)
-            case _:
-                return map(show, (False, True))
 
     def of(self, step: Step) -> int:
         """The number of the condition that a step belongs to; -1 if there is none."""
@@ -86,8 +74,3 @@ class Fairness:
         for name, size in declared.parameters:
             number = number * size + int(sort_key(chosen[name]))
         return declared.first + number
-
-    @staticmethod
-    def _numbers(declared: Declaration) -> range:
-        """The numbers of a declaration's conditions."""
-        return range(declared.first, declared.first + math.prod(size for _, size in declared.parameters))

@@ -14,6 +14,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
+from enum import Enum
 from typing import Any, TypeAlias
 
 from model_check.behaviour.evaluation import in_scope
@@ -40,7 +41,9 @@ def encode(value: Any, bigint: bool = True) -> Json:
             return {"tag": "None"}
         case bool():
             return value
-        case Ordered():
+        case Enum():
+            return value.name
+        case Ordered() | int():
             return {"#bigint": str(int(value))} if bigint else int(value)
         case Sort():
             return repr(value)
@@ -54,10 +57,6 @@ def encode(value: Any, bigint: bool = True) -> Json:
             return [encode(e, bigint) for e in value.entries]
         case Window():
             return {"tag": "Window", "after": encode(value.after, bigint), "entries": [encode(e, bigint) for e in value.entries]}
-        case _ if hasattr(type(value), "__members__"):
-            return str(value.name)
-        case int():
-            return {"#bigint": str(value)} if bigint else value
         case _:
             return {"tag": type(value).__name__, **{name: encode(getattr(value, name), bigint) for name in type(value).__slots__}}
 
@@ -70,7 +69,7 @@ def encode_state(state: State, bigint: bool = True) -> dict[str, Json]:
 def decode(protocol: Protocol, type_: Type, data: Json) -> Any:
     """The value of a type, read from ITF. Raises TraceError if the data are not such a value within the scope."""
     try:
-        value = _decode(protocol, type_, data)
+        value = _decode(type_, data)
         fits = in_scope(type_, value, protocol.context.sizes)
     except (KeyError, TypeError, ValueError, AttributeError, StopIteration):
         fits = False
@@ -88,7 +87,7 @@ def _text(data: Json) -> str:
     return text if len(text) <= _LONGEST else f"{text[:_LONGEST]}..."
 
 
-def _decode(protocol: Protocol, type_: Type, data: Any) -> Any:
+def _decode(type_: Type, data: Any) -> Any:
     match type_:
         case BoolType():
             return data
@@ -103,59 +102,47 @@ def _decode(protocol: Protocol, type_: Type, data: Any) -> Any:
         case EnumType(cls=cls):
             return cls[data]
         case OptionType(of=of):
-            return None if data == {"tag": "None"} else _decode(protocol, of, data)
+            return None if data == {"tag": "None"} else _decode(of, data)
         case RecordType(cls=cls, name=name, fields=fields):
             if data["tag"] != name or set(data) != {"tag", *(f for f, _ in fields)}:
                 raise ValueError(name)
-            return cls(*(_decode(protocol, t, data[f]) for f, t in fields))
+            return cls(*(_decode(t, data[f]) for f, t in fields))
         case SetType(of=of):
-            return frozenset(_decode(protocol, of, m) for m in data["#set"])
+            return frozenset(_decode(of, m) for m in data["#set"])
         case SeqType(index=index, of=of):
-            return Seq(index.cls, 0, tuple(_decode(protocol, of, e) for e in data))
+            return Seq(index.cls, 0, tuple(_decode(of, e) for e in data))
         case WindowType(index=index, of=of):
-            after = _decode(protocol, index, data["after"])
-            return Window(index.cls, after, tuple(_decode(protocol, of, e) for e in data["entries"]))
+            after = _decode(index, data["after"])
+            return Window(index.cls, after, tuple(_decode(of, e) for e in data["entries"]))
         case MapType():
-            return _decode_map(protocol, type_, data)
+            return _decode_map(type_, data)
         case _:
             raise AssertionError(type_)
 
 
-def _decode_map(protocol: Protocol, type_: MapType, data: Any) -> Map[Any, Any]:
+def _decode_map(type_: MapType, data: Any) -> Map[Any, Any]:
     found = {}
     for key, value in data["#map"]:
         parts = key["#tup"] if len(type_.keys) > 1 else [key]
-        decoded = tuple(_decode(protocol, t, part) for t, part in zip(type_.keys, parts, strict=True))
-        found[decoded if len(decoded) > 1 else decoded[0]] = _decode(protocol, type_.value, value)
+        decoded = tuple(_decode(t, part) for t, part in zip(type_.keys, parts, strict=True))
+        found[decoded if len(decoded) > 1 else decoded[0]] = _decode(type_.value, value)
     # The keys of a map are in their own order, whatever the order in the file.
     ordered = Map({k: found[k] for k in sorted(found, key=lambda k: tuple(map(sort_key, k)) if isinstance(k, tuple) else sort_key(k))})
     ordered.freeze()
     return ordered
 
 
-def to_json(trace: Trace) -> dict[str, Json]:
-    """The whole ITF document of a trace."""
+def write(trace: Trace, recording: Json = None) -> str:
+    """The text of a trace's file, with one line for each state. `recording` says what an implementation did in these steps."""
     header: dict[str, Json] = {**trace.origin.to_json(), "property": trace.violates}
     states: list[Json] = [{"#meta": {"index": 0}, **encode_state(trace.initial)}]
     for number, (step, state) in enumerate(trace.steps, start=1):
         arguments: Json = {name: encode(value) for name, value in step.arguments}
         states.append({"#meta": {"index": number, "action": step.action, "arguments": arguments}, **encode_state(state)})
-    return {
-        "#meta": {"format": "ITF", "format-description": _FORMAT, "description": f"a behaviour of {trace.origin.spec}, found by Ionian", "ionian": header},
-        "vars": [name for name, _ in trace.initial.items()],
-        **({} if trace.loop is None else {"loop": trace.loop}),
-        "states": states,
-    }
-
-
-def write(trace: Trace, recording: Json = None) -> str:
-    """The text of a trace's file, with one line for each state. `recording` says what an implementation did in these steps."""
-    document: dict[str, Any] = to_json(trace)
-    if recording is not None:
-        document["#meta"]["recording"] = recording
-    states = document.pop("states")
-    head = json.dumps(document)[:-1]
-    return f'{head}, "states": [\n' + ",\n".join(json.dumps(state) for state in states) + "\n]}\n"
+    meta: dict[str, Json] = {"format": "ITF", "format-description": _FORMAT, "description": f"a behaviour of {trace.origin.spec}, found by Ionian"}
+    meta |= {"ionian": header} if recording is None else {"ionian": header, "recording": recording}
+    head = json.dumps({"#meta": meta, "vars": [name for name, _ in trace.initial.items()], **({} if trace.loop is None else {"loop": trace.loop})})
+    return f'{head[:-1]}, "states": [\n' + ",\n".join(map(json.dumps, states)) + "\n]}\n"
 
 
 @dataclass(frozen=True)

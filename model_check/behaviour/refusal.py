@@ -8,10 +8,10 @@ import functools
 import traceback
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
-from types import FrameType, TracebackType
+from types import FrameType
 from typing import Any
 
-from model_check.behaviour.evaluation import BOUNDLESS, guarded, in_scope
+from model_check.behaviour.evaluation import BOUNDLESS, guarded, in_scope, outcome
 from model_check.behaviour.explain import Focus, body_of, evaluate, narrow, reads, shown_place, text_of
 from spec.language import Map, NotEnabled, Protocol, Seq, State, Step, Window, ir
 from spec.language.context import activate
@@ -45,35 +45,20 @@ class Refusal:
     values: tuple[tuple[str, str], ...] = ()
     focus: Focus | None = field(default=None, compare=False, repr=False)
 
-    def __str__(self) -> str:
-        rule = f" (rule: {self.rule})" if self.rule else ""
-        given = f" where {' and '.join(self.given)}" if self.given else ""
-        values = f"\n  with {', '.join(f'{name} = {value}' for name, value in self.values)}" if self.values else ""
-        return f"{self.step} is refused by `{self.conjunct}`{given}{rule}, {self.place}{values}"
-
-
-def check_types(protocol: Protocol, step: Step) -> None:
-    """Raise TypeError if an argument has another type than its parameter."""
-    boundless = dict.fromkeys(protocol.context.sizes, BOUNDLESS)
-    for binder, (name, value) in zip(protocol.ir.action(step.action).parameters, step.arguments, strict=True):
-        if not in_scope(binder.type, value, boundless):
-            raise TypeError(f"{protocol.ir.name}.{step.action}: `{name}` is to be of type {binder.type}, not {value!r}")
-
 
 def invalid_argument(protocol: Protocol, state: State, step: Step) -> Refusal | None:
     """The refusal of a step with an argument outside its parameter's domain; None if all arguments are within their domains.
 
     Raises TypeError if an argument has another type than its parameter.
     """
-    check_types(protocol, step)
-    act = protocol.ir.action(step.action)
-    chosen = dict(step.arguments)
+    act, chosen = protocol.ir.action(step.action), dict(step.arguments)
+    boundless = dict.fromkeys(protocol.context.sizes, BOUNDLESS)
     for binder in act.parameters:
-        value = chosen[binder.name]
-        found = _outside(protocol, state, binder, chosen)
-        if found is not None:
-            place = shown_place(act.place.file, act.place.line)
-            return Refusal(step, place, found[0], values=((binder.name, show(value)), *found[1]))
+        if not in_scope(binder.type, chosen[binder.name], boundless):
+            raise TypeError(f"{protocol.ir.name}.{step.action}: `{binder.name}` must be of type {binder.type}; got {chosen[binder.name]!r}")
+    for binder in act.parameters:
+        if found := _outside(protocol, state, binder, chosen):
+            return Refusal(step, shown_place(act.place.file, act.place.line), found[0], values=((binder.name, show(chosen[binder.name])), *found[1]))
     return None
 
 
@@ -104,17 +89,19 @@ def refusal(protocol: Protocol, state: State, step: Step) -> Refusal:
     Raises ValueError if it is enabled, TypeError if an argument has another type than its parameter, and SpecError if the step evaluates an
     expression without a value.
     """
-    found = invalid_argument(protocol, state, step)
-    if found is not None:
+    if found := invalid_argument(protocol, state, step):
         return found
+    error = _failure(protocol, state, step)
     with guarded(protocol, step, state):
-        activate(protocol.context)
-        frame = protocol.frame(state, frozenset(v.name for v in protocol.ir.variables if v.keys))
-        try:
-            getattr(frame, step.action)(*(value for _, value in step.arguments))
-        except NotEnabled as error:
-            return _explained(protocol, step, error)
-    raise ValueError(f"{step} is enabled")
+        return _explained(protocol, step, error)
+
+
+def _failure(protocol: Protocol, state: State, step: Step) -> NotEnabled:
+    """The exception that the spec raises for a step."""
+    found = outcome(protocol, state, step)
+    if isinstance(found, State):
+        raise ValueError(f"{step} is enabled")
+    return found
 
 
 def nearest_refusal(protocol: Protocol, state: State, steps: Sequence[Step]) -> Refusal:
@@ -122,19 +109,11 @@ def nearest_refusal(protocol: Protocol, state: State, steps: Sequence[Step]) -> 
 
     Raises ValueError if a step is enabled.
     """
-    return refusal(protocol, state, max(steps, key=lambda step: _refused_in_line(protocol, state, step)))
 
+    def line_in_action(step: Step) -> int:
+        return next(line for frame, line in traceback.walk_tb(_failure(protocol, state, step).__traceback__) if _in_spec(protocol, frame))
 
-def _refused_in_line(protocol: Protocol, state: State, step: Step) -> int:
-    """The line of an action at which a step is refused."""
-    activate(protocol.context)
-    frame = protocol.frame(state, frozenset(v.name for v in protocol.ir.variables if v.keys))
-    try:
-        getattr(frame, step.action)(*(value for _, value in step.arguments))
-    except NotEnabled as error:
-        inside = error.__traceback__.tb_next if error.__traceback__ else None
-        return inside.tb_lineno if inside else 0
-    raise ValueError(f"{step} is enabled")
+    return refusal(protocol, state, max(steps, key=line_in_action))
 
 
 def false_helpers(protocol: Protocol, after: State, step: Step) -> list[Refusal]:
@@ -166,11 +145,12 @@ def _conditions(protocol: type[Protocol], action: str) -> tuple[str, ...]:
 
 def _explained(protocol: Protocol, step: Step, error: NotEnabled) -> Refusal:
     """The refusal for an exception that the spec's own code has raised."""
-    frame, position = _raised_in_spec(error.__traceback__, type(protocol))
+    stack = zip(traceback.walk_tb(error.__traceback__), traceback.extract_tb(error.__traceback__), strict=True)
+    frame, position = [(frame, position) for (frame, _), position in stack if _in_spec(protocol, frame)][-1]
     file = frame.f_code.co_filename
     names = {**frame.f_globals, **frame.f_locals}
     states = tuple(n for n, v in frame.f_locals.items() if isinstance(v, type(protocol)))
-    call = _node_at(file, position)
+    call = _expressions(module_tree(file)).get((position.lineno, position.colno, position.end_lineno, position.end_colno))
     place = shown_place(file, position.lineno or 0)
     if isinstance(error, EmptyChannel) and isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute):
         keys = ", ".join(show(evaluate(key, names)) for key in call.args)
@@ -185,27 +165,12 @@ def _explained(protocol: Protocol, step: Step, error: NotEnabled) -> Refusal:
 def _at(step: Step, focus: Focus, rule: str = "") -> Refusal:
     """The refusal of a step by a false conjunct."""
     place = shown_place(focus.file, focus.node.lineno)
-    return Refusal(step, place, text_of(focus.node, focus.file), rule, focus.given, tuple(_values(focus)), focus)
+    return Refusal(step, place, text_of(focus.node, focus.file), rule, focus.given, tuple(_values(focus).items()), focus)
 
 
-def _raised_in_spec(trace: TracebackType | None, cls: type) -> tuple[FrameType, traceback.FrameSummary]:
-    """The innermost frame of the spec's own code, and the place in it."""
-    modules = {c.__module__ for c in cls.__mro__}
-    summaries = traceback.extract_tb(trace)
-    found: tuple[FrameType, traceback.FrameSummary] | None = None
-    for summary in summaries:
-        assert trace is not None
-        name = trace.tb_frame.f_globals.get("__name__", "")
-        if name in modules and not name.startswith("spec.language"):
-            found = trace.tb_frame, summary
-        trace = trace.tb_next
-    assert found is not None, "a refusal comes from the spec's own code"
-    return found
-
-
-def _node_at(file: str, position: traceback.FrameSummary) -> ast.AST | None:
-    """The expression at exactly this place."""
-    return _expressions(module_tree(file)).get((position.lineno, position.colno, position.end_lineno, position.end_colno))
+def _in_spec(protocol: Protocol, frame: FrameType) -> bool:
+    """Whether a frame runs the spec's own code."""
+    return frame.f_globals.get("__name__") in {cls.__module__ for cls in type(protocol).__mro__ if cls not in Protocol.__mro__}
 
 
 @functools.lru_cache(maxsize=64)
@@ -218,24 +183,21 @@ def _expressions(module: ast.Module) -> dict[tuple[int | None, ...], ast.expr]:
     return found
 
 
-def _values(focus: Focus) -> Iterator[tuple[str, str]]:
+def _values(focus: Focus) -> dict[str, str]:
     """The parts that a failing conjunct reads: fields, variables and names, each with its value."""
-    inner = {n.target.id for n in ast.walk(focus.node) if isinstance(n, ast.comprehension) and isinstance(n.target, ast.Name)}
-    shown: set[str] = set()
+    found = []
     for node in (*_fields(focus), *reads(focus.node, focus.states), *_names(focus)):
-        unbound = {n.id for n in ast.walk(node) if isinstance(n, ast.Name)} & inner
-        if unbound and not isinstance(node, ast.Subscript):
-            continue
-        text, value = _row(node, focus, inner) if unbound and isinstance(node, ast.Subscript) else (text_of(node, focus.file), evaluate(node, focus.names))
-        if text not in shown:
-            shown.add(text)
-            yield text, _short(value)
+        if focus.can_evaluate(node):
+            found.append((text_of(node, focus.file), evaluate(node, focus.names)))
+        elif isinstance(node, ast.Subscript):
+            found.append(_row(node, focus))
+    return {text: _short(value) for text, value in found}
 
 
-def _row(read: ast.Subscript, focus: Focus, inner: set[str]) -> tuple[str, Any]:
+def _row(read: ast.Subscript, focus: Focus) -> tuple[str, Any]:
     """For a map whose inner keys are bound within the conjunct: the entries for the outer keys. For `self.match_index[n, p]`, this is the row of n."""
     keys = read.slice.elts if isinstance(read.slice, ast.Tuple) else [read.slice]
-    fixed = {i: evaluate(key, focus.names) for i, key in enumerate(keys) if not {n.id for n in ast.walk(key) if isinstance(n, ast.Name)} & inner}
+    fixed = {i: evaluate(key, focus.names) for i, key in enumerate(keys) if focus.can_evaluate(key)}
     whole = evaluate(read.value, focus.names)
     if not fixed or not isinstance(whole, Map):
         return text_of(read.value, focus.file), whole
@@ -275,10 +237,5 @@ def _missing(value: Any, held: frozenset[Any], where: str) -> Iterator[tuple[str
     if not held or not dataclasses.is_dataclass(value):
         yield where, _short(held)
         return
-    names = [f.name for f in dataclasses.fields(value)]
-
-    def differing(other: Any) -> list[str]:
-        return [n for n in names if getattr(other, n) != getattr(value, n)]
-
-    nearest = min(sorted(held, key=sort_key), key=lambda other: len(differing(other)))
+    nearest = min(sorted(held, key=sort_key), key=lambda other: sum(getattr(other, f.name) != getattr(value, f.name) for f in dataclasses.fields(value)))
     yield f"nearest of the {len(held):,} in {where}", _short(nearest)

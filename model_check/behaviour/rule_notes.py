@@ -14,7 +14,6 @@ from model_check.behaviour.explain import Focus, condition_of, evaluate
 from model_check.behaviour.refusal import Refusal, false_helpers, refusal
 from model_check.behaviour.trace import Trace
 from spec.language import Map, Protocol, State, Step
-from spec.language.errors import LeavesScope
 from spec.language.values import show, sort_key
 
 _MOST = 2
@@ -29,10 +28,7 @@ def rule_notes(protocol: Protocol, trace: Trace) -> dict[int, str]:
     found = {}
     for number, (step, after) in enumerate(trace.steps, start=1):
         before = trace.states[number - 1]
-        try:
-            allowed = whole.attempt(before, step)
-        except LeavesScope:
-            continue
+        allowed = whole.attempt(before, step)
         if allowed != after:
             found[number] = _note(whole, before, step, after, allowed)
     return found

@@ -6,20 +6,17 @@ not on the size of the state.
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Collection
 from operator import is_
 from typing import Any
 
 from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.explain import Explanation, explain
 from model_check.behaviour.lookups import with_lookups
 from model_check.behaviour.refusal import Refusal, invalid_argument, refusal
 from model_check.behaviour.run_values import ADDED, FOUND, WHOLE, Cells, Change, Entries, Members, changed_in_place, frozen, live, undo
 from model_check.behaviour.trace import Origin, Trace
 from spec.language import Map, NotEnabled, Protocol, State, Step, ir
 from spec.language.context import activate, active
-from spec.language.ir import Property
 from spec.language.types import EnumType, SortType
 from spec.language.values import Sort, Undefined, quorums
 
@@ -169,7 +166,7 @@ class Run:
     def value(self, variable: str, *keys: Any) -> Any:
         """A copy of a variable's present value, or of one entry of a map variable. The time is proportional to its size."""
         held = self._held[variable]
-        return frozen(held[_key(keys)] if keys else held)
+        return frozen(held[keys[0] if len(keys) == 1 else keys] if keys else held)
 
     def peek(self, variable: str, *keys: Any) -> Any:
         """Like `value`, but without a copy: a sequence is a list of its entries, and a set is a Python set.
@@ -258,40 +255,13 @@ class Run:
                 found += [(name, keys, member) for member in self.peek(name, *keys) - before]
         return found
 
-    def violated(self, mark: int) -> list[Explanation]:
-        """The invariants that the present state violates, and the action properties that a step since a mark violates.
-
-        CPython evaluates them over whole states. In a long run, call this now and then, not after each step.
-        """
-        taken = self.steps_since(mark)
-        self.back(mark)
-        states = [self.state]
-        for step in taken:
-            self.take(step.action, *(value for _, value in step.arguments))
-            states.append(self.state)
-        found = [explain(self.protocol, p.name, self.state) for p in self.protocol.ir.of_kind("invariant") if not self._holds(p, self.state)]
-        for p in self.protocol.ir.of_kind("action_property"):
-            wrong = next(((a, b) for a, b in itertools.pairwise(states) if not self._holds(p, a, b)), None)
-            if wrong is not None:
-                found.append(explain(self.protocol, p.name, *wrong))
-        return found
-
-    def _holds(self, prop: Property, state: State, after: State | None = None) -> bool:
-        with guarded(self.protocol, f"property `{prop.name}`", state):
-            return self.protocol.holds(prop, state, after)
-
     def _step(self, action: str, arguments: tuple[Any, ...]) -> Step:
         if action not in self._parameters:
             raise ValueError(f"{self.protocol.ir.name} has no action `{action}`; its actions are {', '.join(self._parameters)}")
         names = self._parameters[action]
         if len(names) != len(arguments):
-            raise TypeError(f"{self.protocol.ir.name}.{action} takes {', '.join(names) or 'no arguments'}; given were {len(arguments)} arguments")
+            raise TypeError(f"{self.protocol.ir.name}.{action} takes {', '.join(names) or 'no arguments'}; got {len(arguments)} arguments")
         return Step(action, tuple(zip(names, arguments, strict=True)))
-
-
-def _key(keys: tuple[Any, ...]) -> Any:
-    """The keys as `Cells` stores them."""
-    return keys[0] if len(keys) == 1 else keys
 
 
 def _domain(domain: ir.Domain) -> tuple[type, int, Collection[Any] | None]:

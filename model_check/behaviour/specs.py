@@ -6,7 +6,7 @@ import importlib
 import importlib.util
 import os
 import sys
-from collections.abc import Iterable
+import traceback
 from pathlib import Path
 from typing import Any
 
@@ -44,7 +44,7 @@ SHIPPED = tuple(name for group in GROUPS.values() for name in group)
 def find_protocol(reference: str) -> type[Protocol]:
     """The protocol that SPEC names: a shipped one, or `path/to/file.py:Class`. `:Class` may be left out if the file has only one."""
     where, name = _located(reference)
-    return _only(_classes(_load(where)), name, str(where)) if isinstance(where, Path) else _only(_classes(importlib.import_module(where)), "", reference)
+    return _only(_load(where), name, str(where)) if isinstance(where, Path) else _only(importlib.import_module(where), "", reference)
 
 
 def file_of(reference: str) -> Path:
@@ -55,9 +55,7 @@ def file_of(reference: str) -> Path:
 
 def _located(reference: str) -> tuple[Path | str, str]:
     """The user's file or the name of the shipped module, and the name of the class if SPEC has one."""
-    path, colon, name = reference.rpartition(":") if not reference.endswith(".py") else (reference, "", "")
-    if not colon:
-        path = reference
+    path, _, name = reference.rpartition(":") if ":" in reference and not reference.endswith(".py") else (reference, "", "")
     shipped = reference.replace("_", "-") in SHIPPED
     if path.endswith(".py") or os.sep in path or (not shipped and Path(path).exists()):
         if Path(path).is_dir() and Path(path).parent.name == "impl":
@@ -68,7 +66,7 @@ def _located(reference: str) -> tuple[Path | str, str]:
             raise SpecError(f"there is no file {path}; check the path, or see `ionian list` for the specs that come with Ionian")
         return Path(path), name
     if not shipped:
-        known = f"the specs are {_joined(SHIPPED)}; for one of your own, write path/to/file.py"
+        known = f"the specs are {', '.join(SHIPPED)}; for one of your own, write path/to/file.py"
         raise SpecError(f"unknown spec `{reference}`; {known}{did_you_mean(reference, SHIPPED)}")
     module = reference.replace("-", "_")
     return f"spec.{module}.protocol" if Path(spec.__file__).with_name(module).is_dir() else f"spec.{module}", ""
@@ -108,37 +106,21 @@ def _executed(path: Path) -> Any:
     except SyntaxError as error:
         raise SpecError(f"Python syntax error: {error.msg}", error.filename or str(path), error.lineno or 1, error.offset or 1) from None
     except (Exception, SystemExit) as error:
-        line = _line_in(error, path.resolve())
+        line = next((frame.lineno or 0 for frame in reversed(traceback.extract_tb(error.__traceback__)) if frame.filename == found.origin), 0)
         raise SpecError(f"this file cannot be imported: {type(error).__name__}: {error}", str(path), line, 1) from None
     finally:
         sys.path.remove(str(path.resolve().parent))
     return module
 
 
-def _line_in(error: BaseException, path: Path) -> int:
-    """The last line of a file that an error passed through."""
-    line, trace = 0, error.__traceback__
-    while trace is not None:
-        if trace.tb_frame.f_code.co_filename == str(path):
-            line = trace.tb_lineno
-        trace = trace.tb_next
-    return line
-
-
-def _classes(module: Any) -> dict[str, type[Protocol]]:
-    own = [c for c in vars(module).values() if isinstance(c, type) and issubclass(c, Protocol) and c.__module__ == module.__name__]
-    return {c.__name__: c for c in own}
-
-
-def _only(classes: dict[str, type[Protocol]], name: str, where: str) -> type[Protocol]:
+def _only(module: Any, name: str, where: str) -> type[Protocol]:
+    """The protocol of this name in a module. Without a name, its only one."""
+    classes = {c.__name__: c for c in vars(module).values() if isinstance(c, type) and issubclass(c, Protocol) and c.__module__ == module.__name__}
+    names = ", ".join(classes)
     if not classes:
         raise SpecError(f"{where} has no protocol; write one: class MyProtocol(Protocol)")
     if name and name not in classes:
-        raise SpecError(f"{where} has no protocol `{name}`; {nearest_or(name, classes, f'it has {_joined(classes)}')}")
+        raise SpecError(f"{where} has no protocol `{name}`; {nearest_or(name, classes, f'it has {names}')}")
     if not name and len(classes) > 1:
-        raise SpecError(f"{where} has {len(classes)} protocols: {_joined(classes)}; name one: {where}:{next(iter(classes))}")
+        raise SpecError(f"{where} has {len(classes)} protocols: {names}; name one: {where}:{next(iter(classes))}")
     return classes[name] if name else next(iter(classes.values()))
-
-
-def _joined(names: Iterable[str]) -> str:
-    return ", ".join(names)

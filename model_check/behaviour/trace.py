@@ -143,11 +143,7 @@ def first_wrong_step(protocol: Protocol, trace: Trace) -> str:
         same = [found for enabled, found in successors(protocol, state) if enabled == step]
         if not same:
             return f"step {number} is not a step of the protocol: {step} is not enabled in state {number - 1}"
-        if same[0] != after:
-            return f"step {number} is not a step of the protocol: {step} leads to another state ({_difference(same[0], after)})"
+        if difference := "; ".join(same[0].diff(after)):
+            return f"step {number} is not a step of the protocol: {step} leads to another state ({difference}, where the trace's value stands last)"
         state = after
     return ""
-
-
-def _difference(expected: State, found: State) -> str:
-    return "; ".join(expected.diff(found)) + ", where the trace's value stands last"

@@ -133,29 +133,26 @@ def words_of_start(start: Trace | None, source: str = "a given trace") -> str:
 
 
 def confirm(protocol: Protocol, name: str, trace: Trace) -> tuple[Trace, Explanation]:
-    """The trace, marked with the property that its last state (or step) violates, and the explanation. Raises EngineError if it is not violated."""
-    state = trace.states[-1]
-    before: State | None = None
-    if name == DEADLOCK:
-        false = is_deadlock(protocol, state)
-    elif name == TYPE_INVARIANT:
-        false = not well_typed(protocol, state)
-    else:
-        prop = next((p for p in protocol.ir.properties if p.name == name), None)
-        if prop is None:
-            raise EngineError(f"{protocol.ir.name} has no property `{name}`")
-        if prop.kind in ir.TEMPORAL:
-            for instance in instances(protocol, prop):
-                if (wrong := instance.wrong_for_ever(trace)) is not None:
-                    return replace(trace, violates=name), explain(protocol, name, wrong, arguments=instance.arguments)
-            raise EngineError(f"internal error: the engine reports `{name}` violated by an endless behaviour, CPython finds it true; please report it")
-        if prop.on_step:
-            before = trace.states[-2] if trace.steps else state
-        with guarded(protocol, f"property `{name}`", state):
-            false = not (protocol.holds(prop, state) if before is None else protocol.holds(prop, before, state))
-    if not false:
-        raise EngineError(f"internal error: the engine reports `{name}` violated after {len(trace.steps)} steps, CPython finds it true; please report it")
-    if name == DEADLOCK:
-        return replace(trace, violates=name), explain_deadlock(protocol, state)
-    explanation = explain(protocol, name, state) if before is None else explain(protocol, name, before, state)
+    """The trace, marked with the property that its end violates, and the explanation. Raises EngineError if it is not violated."""
+    explanation = violation(protocol, name, trace)
+    if explanation is None:
+        where = f"after {len(trace.steps)} steps" if trace.loop is None else "by an endless behaviour"
+        raise EngineError(f"internal error: the engine reports `{name}` violated {where}, CPython finds it true; please report it")
     return replace(trace, violates=name), explanation
+
+
+def violation(protocol: Protocol, name: str, trace: Trace) -> Explanation | None:
+    """Why the last state, the last step or the loop of a trace violates a property. None if it does not, or if the property is unknown."""
+    state = trace.states[-1]
+    if name == DEADLOCK:
+        return explain_deadlock(protocol, state) if is_deadlock(protocol, state) else None
+    if name == TYPE_INVARIANT:
+        return None if well_typed(protocol, state) else explain(protocol, name, state)
+    prop = next((p for p in protocol.ir.properties if p.name == name), None)
+    if prop is None:
+        return None
+    if prop.kind in ir.TEMPORAL:
+        return next((explain(protocol, name, wrong, arguments=i.arguments) for i in instances(protocol, prop) if (wrong := i.wrong_for_ever(trace))), None)
+    states = (trace.states[-2] if trace.steps else state, state) if prop.on_step else (state,)
+    with guarded(protocol, f"property `{name}`", state):
+        return None if protocol.holds(prop, *states) else explain(protocol, name, *states)

@@ -26,3 +26,8 @@ def in_bytes(count: int) -> str:
             return f"{size:.0f} {unit}"
         size /= 1000
     return f"{size:.1f} GB"
+
+
+def first_line(doc: str) -> str:
+    """The first line of a docstring."""
+    return doc.partition("\n")[0]

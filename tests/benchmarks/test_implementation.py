@@ -12,7 +12,7 @@ import pytest
 
 from benchmarks import compiled, cores, histories, implementation, pysyncobj_peer
 from benchmarks.cores import CORES, Cluster, Core, Rates
-from benchmarks.histories import Judged
+from benchmarks.histories import Checked
 from benchmarks.implementation import Found, render, targets
 from benchmarks.page import BenchmarkError, publish
 
@@ -58,13 +58,13 @@ def test_a_step_does_the_same_work_however_long_the_log(core: Core) -> None:
     assert len(set(counts)) == 1
 
 
-def test_histories_are_judged_and_a_wrong_verdict_shows() -> None:
+def test_histories_are_checked_and_a_wrong_verdict_shows() -> None:
     found = histories.simulated(10, faults=True, seeds=1)
     assert (found.kind, found.histories, found.verdicts) == ("simulated kv, 10 keys, faults", 1, "as known")
     assert found.operations >= 2_000
-    for judged, shown in ((Judged("kv", 3, 10, 1, 0, 0.1), "**1 wrong**"), (Judged("kv", 3, 10, 0, 1, 0.1), "1 undecided")):
-        (row,) = (row for row in targets(Found(histories=[judged])) if row[2] != "not measured")
-        assert (*row[1:], judged.verdicts) == ("0.100 s at most", "**not met**", shown)
+    for checked, shown in ((Checked("kv", 3, 10, 1, 0, 0.1), "**1 wrong**"), (Checked("kv", 3, 10, 0, 1, 0.1), "1 undecided")):
+        (row,) = (row for row in targets(Found(histories=[checked])) if row[2] != "not measured")
+        assert (*row[1:], checked.verdicts) == ("0.100 s at most", "**not met**", shown)
 
 
 @pytest.mark.skipif(bool(pysyncobj_peer.missing()), reason="needs pysyncobj")
@@ -83,7 +83,7 @@ FOUND = Found(
     lengths={"Raft": [10.0, 10.0, 11.0, 10.0], "Multi-Paxos": [10.0, 10.0, 10.0, 15.5]},
     memory={"Raft": (66.0, 235.4)},
     peer={1: 1_000.4, 1024: 10_000.0},
-    histories=[Judged("jepsen-etcd", 12, 170, 0, 0, 0.5)],
+    histories=[Checked("jepsen-etcd", 12, 170, 0, 0, 0.5)],
     skipped=["the compiled core: no a C compiler"],
 )
 
@@ -116,7 +116,7 @@ def test_what_fails_is_told_and_ends_with_status_1(monkeypatch: Any, capsys: Any
     monkeypatch.setattr(compiled, "missing", lambda: "the compiled core: no mypyc")
     monkeypatch.setattr(pysyncobj_peer, "missing", lambda: "no PySyncObj")
     monkeypatch.setattr(histories, "missing", lambda: "no histories")
-    monkeypatch.setattr(histories, "simulated", lambda *a, **k: Judged("simulated kv", 1, 2_000, 0, 0, 0.1))
+    monkeypatch.setattr(histories, "simulated", lambda *a, **k: Checked("simulated kv", 1, 2_000, 0, 0, 0.1))
     assert publish(implementation.RESULTS, implementation._page, ["--quick"]) == 1
     assert "- the Raft core: it broke" in capsys.readouterr().out
 

@@ -9,21 +9,22 @@ from pathlib import Path
 import click
 import pytest
 
-from benchmarks.latency import PAGE, PICTURE, commands, shown, transcript
-from impl.latency import shipped
+from benchmarks.latency import PAGE, PICTURE, TRANSCRIPT, transcript
+from impl.latency.topology import shipped
 from ionian.cli.latency import latency
 from ionian.cli.main import run
 
 TEXT = PAGE.read_text(encoding="utf-8")
+SHOWN = {found[1]: found[0] for found in TRANSCRIPT.finditer(TEXT)}
 
 
-@pytest.mark.parametrize("command", commands(TEXT))
+@pytest.mark.parametrize("command", SHOWN)
 def test_the_shown_output_is_current(command: str) -> None:
-    assert transcript(TEXT, command) == shown(TEXT, command), "python -m benchmarks.latency --write"
+    assert transcript(TEXT, command) == SHOWN[command], "python -m benchmarks.latency --write"
 
 
 def test_the_page_begins_with_the_plain_command_and_shows_every_topology() -> None:
-    first, *others = commands(TEXT)
+    first, *others = SHOWN
     assert first == "latency"
     assert {"three-zones", *(command.split()[2] for command in others)} == {*shipped(), "my-regions.toml"}
 

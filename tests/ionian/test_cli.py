@@ -373,16 +373,14 @@ def test_output_to_a_device_leaves_the_device_alone(tmp_path):
 
 
 def test_a_file_is_replaced_whole_or_not_at_all(tmp_path, monkeypatch):
-    from model_check.behaviour import files
-
     path = tmp_path / "r.json"
     path.write_text("old")
 
-    def fail(descriptor, *rest, **kinds):
-        os.close(descriptor)
+    def fail(file, text, **settings):
+        file.write_bytes(text[:10].encode())
         raise OSError(28, "No space left on device")
 
-    monkeypatch.setattr(files.os, "fdopen", fail)
+    monkeypatch.setattr(Path, "write_text", fail)
     assert run(["check", *SMALL, "--json", str(path)]) == 2
     assert path.read_text() == "old"
     assert [p.name for p in tmp_path.iterdir()] == ["r.json"]

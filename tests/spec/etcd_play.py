@@ -11,6 +11,7 @@ from spec.etcd_raft.protocol import EtcdRaft
 from spec.etcd_raft.records import ConfigAt, Kind, KnownCommit, Message, Node, Reached, Slot, Write
 from spec.language import Scope, Set, State, Step
 from spec.replicated_log import Index
+from tests.model_check.violations import violations
 
 DEEP = Scope(node=3, term=4, index=4, slot=2)
 
@@ -184,7 +185,7 @@ class Play:
 
     def violated(self) -> set[str]:
         """The invariants that do not hold in the present state, and the action properties that some step of the behaviour violated."""
-        return {found.property for found in self.run.violated(0)}
+        return {found.property for found in violations(self.run, 0)}
 
     def reaches(self, witness: str) -> bool:
         """Whether some state, or some step, of the behaviour is what a witness asks for."""

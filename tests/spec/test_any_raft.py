@@ -14,6 +14,7 @@ from spec.any_raft import AnyRaft
 from spec.language import Scope, Window, action, require
 from spec.raft import AppendEntries, Node, RequestVote, Role, VoteReply
 from spec.replicated_log import Entry, Index, Term, Value
+from tests.model_check.violations import violations
 
 A, B, C = map(Node, range(3))
 X, Y = map(Value, range(2))
@@ -46,7 +47,7 @@ def _walk(protocol: type[AnyRaft], seed: int, taken: Counter[str]) -> bool:
         mark = run.mark()
         if all(choices) and run.take(name, *map(chance.choice, choices)):
             taken[name] += 1
-            if run.violated(mark):
+            if violations(run, mark):
                 return True
     return False
 
@@ -90,5 +91,5 @@ def test_a_node_may_delete_an_entry_that_the_leader_has_not() -> None:
     assert run.take("handle_append_entries", A, request)
     assert run.take("drop_conflict", A, request)
     assert not run.peek("log", A)
-    assert not run.violated(mark)
+    assert not violations(run, mark)
     assert not run.take("drop_conflict", B, request), "a leader deletes nothing"

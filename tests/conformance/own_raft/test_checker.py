@@ -17,6 +17,7 @@ from tests.conformance.own_raft.changed_rafts import (
     SendsBeforeItCommits,
     reference,
 )
+from tests.model_check.violations import violations
 
 
 def test_the_example_conforms() -> None:
@@ -73,5 +74,5 @@ def test_the_properties_of_raft_hold_with_what_only_other_rafts_do() -> None:
                 cluster.calm()
         run: Run = cluster.checker.run
         taken |= {step.action for step in run.steps}
-        assert not run.violated(run.mark())
+        assert not violations(run, run.mark())
     assert {"send_any_entries", "acknowledge_less"} <= taken

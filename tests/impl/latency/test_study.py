@@ -8,12 +8,13 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from impl.latency import LatencyError, Settings, Topology, find_topology, run_study, shipped
+from impl.latency.errors import LatencyError
 from impl.latency.measure import measure
 from impl.latency.methods import METHODS, Method
 from impl.latency.minimum import Deployment, commit, decree, quorum_read, read_index
 from impl.latency.outage import election_timeout, outage
-from impl.latency.study import percentile
+from impl.latency.study import Settings, percentile, run_study
+from impl.latency.topology import Topology, find_topology, shipped
 from impl.raft import election
 from impl.raft.state import State
 from impl.simulation.raft_host import RaftHost

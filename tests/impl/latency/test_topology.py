@@ -10,7 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from impl.latency import LatencyError, find_topology, parse, shipped
+from impl.latency.errors import LatencyError
+from impl.latency.topology import find_topology, parse, shipped
 
 GOOD = {"regions": '["a", "b"]', "round_trip_ms": "[[0.3, 70], [70, 0.301]]", "jitter_ms": "[[0, 2], [2, 0]]", "placement": '{3 = ["a", "b", "b"]}'}
 

@@ -296,11 +296,11 @@ def test_wrong_options_are_one_message(options, message):
 
 
 def test_the_report_fits_80_columns_without_colour(violated):
-    text = text_of(violated, full=True, stats=True, next_step="next: look closer")
+    text = text_of(violated, full=True, stats=True)
     assert "\x1b" not in text
     assert max(map(len, text.splitlines())) <= 80
     assert not any(line.endswith(" ") for line in text.splitlines())
-    for part in ("   9  phase_2a(b=1, v=v2, q={a1, a2})", "max_bal[a3]: None -> 0", "At most one value is chosen", "false: v == w", "VIOLATED", "next: look"):
+    for part in ("   9  phase_2a(b=1, v=v2, q={a1, a2})", "max_bal[a3]: None -> 0", "At most one value is chosen", "false: v == w", "VIOLATED"):
         assert part in text
     assert "\nphase_2b      1,602    1,025         340\n" in text
 

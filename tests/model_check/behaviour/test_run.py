@@ -13,6 +13,7 @@ from spec.paxos import Value as PaxosValue
 from spec.raft import AppendEntries, AppendReply, Node, Raft, RequestVote, Role, VoteReply
 from spec.replicated_log import Entry, Index, Term, Value
 from spec.voting import Voting
+from tests.model_check.violations import violations
 
 HUGE = Scope(node=3, term=1_000_000, index=1_000_000, value=1_000_000)
 N1, N2, N3 = (Node(i) for i in range(3))
@@ -100,7 +101,8 @@ def test_a_refusal_names_the_conjunct_and_its_values():
     run = elected()
     assert run.take("timeout", N2)
     refusal = run.refusal("handle_vote_reply", N2, VoteReply(Term(1), N2, N1, True))
-    assert str(refusal).startswith("handle_vote_reply(n=n2, m=VoteReply(term=1, voter=n2, candidate=n1, vote_granted=True)) is refused by `m.candidate == n`")
+    assert str(refusal.step) == "handle_vote_reply(n=n2, m=VoteReply(term=1, voter=n2, candidate=n1, vote_granted=True))"
+    assert refusal.conjunct == "m.candidate == n"
     assert refusal.values == (("m.candidate", "n1"), ("n", "n2"))
     assert run.take("timeout", N1) is False
     assert run.refusal("timeout", N1).conjunct == "self.role[n] != Role.LEADER"
@@ -173,9 +175,9 @@ def test_a_set_that_is_no_quorum():
 
 def test_arguments_that_cannot_be():
     run = elected()
-    with pytest.raises(TypeError, match=r"Raft.client_request: `v` is to be of type Value, not 3"):
+    with pytest.raises(TypeError, match=r"Raft.client_request: `v` must be of type Value; got 3"):
         run.take("client_request", N1, 3)
-    with pytest.raises(TypeError, match="Raft.timeout takes n; given were 2 arguments"):
+    with pytest.raises(TypeError, match="Raft.timeout takes n; got 2 arguments"):
         run.take("timeout", N1, N2)
     with pytest.raises(ValueError, match="Raft has no action `elect`; its actions are timeout, handle_request_vote"):
         run.take("elect", N1)
@@ -209,7 +211,7 @@ def test_properties_are_asked_for():
     for n in (N1, N2):
         assert run.take("timeout", n)
         assert run.take("become_leader", n)
-    (violated,) = run.violated(mark)
+    (violated,) = violations(run, mark)
     assert violated.property == "election_safety"
     assert violated.conjunct == "x.node == y.node"
     assert len(run.steps) == 4
@@ -217,10 +219,10 @@ def test_properties_are_asked_for():
 
 def test_an_action_property_is_asked_of_each_step():
     run = Run(Raft(Scope(node=2, term=1, index=1, value=1), without=("leader needs a majority", "ignore stale-term messages")))
-    assert run.violated(0) == []
+    assert violations(run, 0) == []
     mark = run.mark()
     assert run.take("timeout", N1)
-    assert run.violated(mark) == []
+    assert violations(run, mark) == []
 
 
 def test_the_cost_of_a_step_does_not_grow_with_the_state():

@@ -1,11 +1,12 @@
-"""What makes the comparison after each event exact: a step of the spec touches one server and the messages, and no more."""
+"""A step of the spec changes only one node and the messages. The refinement check relies on this."""
 
 from __future__ import annotations
 
 import pytest
 
-from model_check.behaviour.effects import acting_node, writes, written
+from model_check.behaviour.effects import acting_node, writes
 from spec.deployed_raft import DeployedRaft
+from spec.language.ir import written
 from spec.multi_paxos import MultiPaxos
 
 SPEC = DeployedRaft.ir

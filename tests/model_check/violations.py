@@ -1,0 +1,19 @@
+"""The properties that a run of given steps violates."""
+
+from model_check.behaviour.explain import Explanation
+from model_check.behaviour.run import Run
+from model_check.behaviour.trace import Origin, Trace
+from model_check.behaviour.verdict import violation
+
+
+def violations(run: Run, mark: int) -> list[Explanation]:
+    """The invariants that the present state violates, and the action properties that a step since a mark violates."""
+    protocol, taken, steps = run.protocol, run.steps_since(mark), []
+    origin = Origin.of(protocol)
+    run.back(mark)
+    for step in taken:
+        before = run.state
+        run.take(step.action, *(value for _, value in step.arguments))
+        steps.append(Trace(origin, before, ((step, run.state),)))
+    ends = {"invariant": [Trace(origin, run.state)], "action_property": steps}
+    return [found for p in protocol.ir.properties for end in ends.get(p.kind, ()) if (found := violation(protocol, p.name, end))]
