@@ -48,7 +48,7 @@ def describe_event(event: events.Event, *, short: bool = False) -> str:
         case events.Restart():
             return f"{node} restarts from its disk"
         case _:
-            return str(event)  # type: ignore[unreachable]  # clusters of users' Rafts have more kinds of events
+            return str(event)
 
 
 def describe_message(m: Any, *, short: bool = False) -> str:

@@ -9,7 +9,7 @@
 - `simulation.py` is one queue of events, ordered by time, then by the order in which they were scheduled. Time is a whole
   number of microseconds, so sums are exact. Every node, the network, the disks, the clocks, the clients and the faults have
   random sources of their own. So a change in one does not shift the others.
-- `faults.py`: a lasting fault says what it does to a link, a clock or a disk. Present conditions are always computed from the
+- `faults.py`: faults are plain records. A lasting one changes links, clocks or disks. Present conditions are always computed from the
   original ones and the faults that last, so overlapping faults leave nothing behind. `nemesis.py` chooses clusters and faults
   at random. Each run has some kinds of faults only: this finds more than runs that contain everything.
 - `clients.py`: clients number their operations and ask again; `machines.py` executes each number once. If a client cannot know

@@ -37,8 +37,6 @@ class Run(Protocol):
 class Client:
     """One client with its present operation."""
 
-    __slots__ = ("attempt", "giving_up_at", "host", "operation", "request", "unrefused")
-
     def __init__(self, identity: int, host: int) -> None:
         self.host = host
         """The host that it asks next."""

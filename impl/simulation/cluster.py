@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from functools import partial
 from random import Random
 from typing import Any, Final, TypeAlias
 
@@ -18,7 +17,8 @@ from impl.simulation.paxos_host import PaxosHost
 from impl.simulation.raft_host import RaftHost
 
 Machine: TypeAlias = Callable[[], StateMachine]
-RandomSource: TypeAlias = Callable[[int], int]
+PROTOCOLS: Final = ("raft", "multi-paxos", "paxos")
+"""The protocols, by their names on the command line."""
 
 
 @dataclass(frozen=True)
@@ -57,25 +57,13 @@ class Cluster:
         """
         if self.protocol not in PROTOCOLS:
             raise ValueError(f"unknown protocol {self.protocol!r}; the protocols are {', '.join(PROTOCOLS)}")
-        make = PROTOCOLS[self.protocol]
-        if tracer is not None:
-            if self.protocol != "raft":
-                raise ValueError(f"{self.protocol} has no trace events; leave tracer out, or use raft")
-            make = partial(make, tracer=tracer)
-        return {n: make(n, self.ids, self.settings, Random(f"node {n} of {seed}").randrange, machine) for n in self.ids}
+        if tracer is not None and self.protocol != "raft":
+            raise ValueError(f"{self.protocol} has no trace events; leave tracer out, or use raft")
+        return {n: self._host(n, Random(f"node {n} of {seed}").randrange, machine, tracer) for n in self.ids}
 
-
-def _raft(n: int, ids: tuple[int, ...], settings: Mapping[str, Any], random: RandomSource, machine: Machine, tracer: Tracer | None = None) -> Host:
-    return RaftHost(raft.Config(n, ids, **settings), random, machine, tracer)
-
-
-def _multi_paxos(n: int, ids: tuple[int, ...], settings: Mapping[str, Any], random: RandomSource, machine: Machine) -> Host:
-    return MultiPaxosHost(multi_paxos.Config(n, ids, **settings), random, machine)
-
-
-def _paxos(n: int, ids: tuple[int, ...], settings: Mapping[str, Any], random: RandomSource, machine: Machine) -> Host:
-    return PaxosHost(paxos.Config(n, ids, ids, ids, **settings), random, machine)
-
-
-PROTOCOLS: Final[dict[str, Callable[..., Host]]] = {"raft": _raft, "multi-paxos": _multi_paxos, "paxos": _paxos}
-"""The protocols, by their names on the command line."""
+    def _host(self, n: int, random: Callable[[int], int], machine: Machine, tracer: Tracer | None) -> Host:
+        if self.protocol == "raft":
+            return RaftHost(raft.Config(n, self.ids, **self.settings), random, machine, tracer)
+        if self.protocol == "multi-paxos":
+            return MultiPaxosHost(multi_paxos.Config(n, self.ids, **self.settings), random, machine)
+        return PaxosHost(paxos.Config(n, self.ids, self.ids, self.ids, **self.settings), random, machine)

@@ -18,8 +18,6 @@ class Disk(Generic[Storage, Write]):
         split: Splits a write into smaller ones. A crash may happen between any two of them.
     """
 
-    __slots__ = ("_put", "_split", "storage", "unsynced")
-
     def __init__(self, storage: Storage, put: Callable[[Storage, Write], None], split: Callable[[Write], Iterable[Write]]) -> None:
         self.storage = storage
         self._put, self._split = put, split

@@ -11,100 +11,91 @@ from typing import Any, TypeAlias
 
 
 @dataclass(slots=True)
-class Tick:
-    """One unit of the host's own time has passed."""
+class Event:
+    """Something that has happened at a host."""
 
     host: int
 
 
 @dataclass(slots=True)
-class Deliver:
+class Tick(Event):
+    """One unit of the host's own time has passed."""
+
+
+@dataclass(slots=True)
+class Deliver(Event):
     """A message has arrived. It may be a duplicate."""
 
-    host: int
     message: Any
 
 
 @dataclass(slots=True)
-class Propose:
+class Propose(Event):
     """The host has accepted a client's command, or forwarded it."""
 
-    host: int
     command: bytes
 
 
 @dataclass(slots=True)
-class ProposeBatch:
+class ProposeBatch(Event):
     """The host has accepted several commands at once, or forwarded them."""
 
-    host: int
     commands: list[bytes]
 
 
 @dataclass(slots=True)
-class Read:
+class Read(Event):
     """The host has accepted a client's read."""
 
-    host: int
     context: bytes
 
 
 @dataclass(slots=True)
-class Transfer:
+class Transfer(Event):
     """The host starts to hand leadership over."""
 
-    host: int
     target: int
 
 
 @dataclass(slots=True)
-class ReportSnapshot:
+class ReportSnapshot(Event):
     """The host has learned how the transfer of a snapshot ended."""
 
-    host: int
     follower: int
     delivered: bool
 
 
 @dataclass(slots=True)
-class Compact:
+class Compact(Event):
     """The host has replaced its log up to an index by a snapshot."""
 
-    host: int
     index: int
 
 
 @dataclass(slots=True)
-class BeginWrite:
+class BeginWrite(Event):
     """The host has queued its writes, and sent the messages that need not wait for them."""
 
-    host: int
     messages: list[Any]
 
 
 @dataclass(slots=True)
-class FinishWrite:
+class FinishWrite(Event):
     """The host's writes are on its disk, and it has sent the messages that had to wait for them."""
 
-    host: int
     messages: list[Any]
 
 
 @dataclass(slots=True)
-class Crash:
+class Crash(Event):
     """The host has lost everything except its disk. This many of the unsynced parts of writes survive there."""
 
-    host: int
     surviving: int
 
 
 @dataclass(slots=True)
-class Restart:
+class Restart(Event):
     """The host has started again from its disk."""
 
-    host: int
-
-
-Event: TypeAlias = Tick | Deliver | Propose | ProposeBatch | Read | Transfer | ReportSnapshot | Compact | BeginWrite | FinishWrite | Crash | Restart
 
 Observer: TypeAlias = Callable[[Event], None]

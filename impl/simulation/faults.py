@@ -1,4 +1,4 @@
-"""The faults of a simulated run: crashes, partitions, slow disks and others. `nemesis.py` chooses them at random.
+"""The faults of a simulated run: crashes, partitions, slow disks and others. `nemesis.py` chooses them at random, `simulation.py` injects them.
 
 Times are in microseconds of virtual time. Faults may overlap. When all of them have ended, hosts, links, clocks and disks are as before.
 """
@@ -6,28 +6,6 @@ Times are in microseconds of virtual time. Faults may overlap. When all of them 
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Protocol
-
-from impl.simulation.network import Link, Way
-
-
-class FaultActions(Protocol):
-    """What a fault can do to a run. An action without a purpose, such as a crash of a host that is down, has no effect."""
-
-    def crash(self, host: int) -> None:
-        """Crash a host."""
-
-    def crash_while_writing(self, host: int, surviving: int) -> None:
-        """Crash a host during its next write. The first `surviving` parts of that write are on disk."""
-
-    def restart(self, host: int) -> None:
-        """Restart a host."""
-
-    def transfer(self, target: int) -> None:
-        """Let the leader hand over to the target, if the protocol supports this."""
-
-    def compact(self, host: int) -> None:
-        """Let a host replace its log by a snapshot, if the protocol supports this."""
 
 
 @dataclass(frozen=True)
@@ -36,30 +14,12 @@ class Fault:
 
     at: int
 
-    def begin(self, run: FaultActions) -> None:
-        """Start the fault. For a lasting fault, the changed conditions come in addition."""
-
 
 @dataclass(frozen=True)
 class LastingFault(Fault):
     """A fault with an end. Until then, it changes links, clocks or disks."""
 
     until: int
-
-    def end(self, run: FaultActions) -> None:
-        """End the fault."""
-
-    def link(self, way: Way, link: Link) -> Link:
-        """The changed link."""
-        return link
-
-    def slower_clock(self, host: int) -> float:
-        """The factor by which the time between two ticks of a host is longer."""
-        return 1.0
-
-    def slower_disk(self, host: int) -> float:
-        """The factor by which a write of a host takes longer."""
-        return 1.0
 
 
 @dataclass(frozen=True)
@@ -73,19 +33,6 @@ class Crash(LastingFault):
     hosts: tuple[int, ...]
     surviving: int | None = None
 
-    def begin(self, run: FaultActions) -> None:
-        """Crash now, or during the next write."""
-        for host in self.hosts:
-            if self.surviving is None:
-                run.crash(host)
-            else:
-                run.crash_while_writing(host, self.surviving)
-
-    def end(self, run: FaultActions) -> None:
-        """Restart the hosts."""
-        for host in self.hosts:
-            run.restart(host)
-
 
 @dataclass(frozen=True)
 class Partition(LastingFault):
@@ -93,20 +40,12 @@ class Partition(LastingFault):
 
     side: tuple[int, ...]
 
-    def link(self, way: Way, link: Link) -> Link:
-        """Cut the links across the partition, in both directions."""
-        return CUT if (way[0] in self.side) != (way[1] in self.side) else link
-
 
 @dataclass(frozen=True)
 class OneWay(LastingFault):
     """Messages from these hosts to the others are lost. Messages from the others arrive."""
 
     side: tuple[int, ...]
-
-    def link(self, way: Way, link: Link) -> Link:
-        """Cut the links from these hosts to the others."""
-        return CUT if way[0] in self.side and way[1] not in self.side else link
 
 
 @dataclass(frozen=True)
@@ -117,10 +56,6 @@ class Unreliable(LastingFault):
     duplication: float = 0.0
     reordering: float = 0.0
 
-    def link(self, way: Way, link: Link) -> Link:
-        """Make each link between two hosts worse."""
-        return link if way[0] == way[1] else link.worse(self.loss, self.duplication, self.reordering)
-
 
 @dataclass(frozen=True)
 class SlowDisk(LastingFault):
@@ -128,10 +63,6 @@ class SlowDisk(LastingFault):
 
     host: int
     factor: float
-
-    def slower_disk(self, host: int) -> float:
-        """The factor for this host."""
-        return self.factor if host == self.host else 1.0
 
 
 @dataclass(frozen=True)
@@ -141,10 +72,6 @@ class Drift(LastingFault):
     host: int
     factor: float
 
-    def slower_clock(self, host: int) -> float:
-        """The factor for this host."""
-        return self.factor if host == self.host else 1.0
-
 
 @dataclass(frozen=True)
 class Transfer(Fault):
@@ -152,20 +79,9 @@ class Transfer(Fault):
 
     target: int
 
-    def begin(self, run: FaultActions) -> None:
-        """Ask the leader."""
-        run.transfer(self.target)
-
 
 @dataclass(frozen=True)
 class Compact(Fault):
     """An operator lets a host replace its log by a snapshot."""
 
     host: int
-
-    def begin(self, run: FaultActions) -> None:
-        """Ask the host."""
-        run.compact(self.host)
-
-
-CUT = Link(cut=True)

@@ -58,8 +58,6 @@ class Host(ABC):
         disk: The disk, which survives a crash.
     """
 
-    __slots__ = ("_machine", "_random", "_reads", "answered", "completed", "config", "disk", "id", "machine", "node", "writing")
-
     config: Any
     node: Any
     disk: Disk[Any, Any]
@@ -149,8 +147,6 @@ class Host(ABC):
 
 class LogHost(Host):
     """A host whose node replicates a log of commands."""
-
-    __slots__ = ("applied_index",)
 
     def _begin(self) -> None:
         super()._begin()

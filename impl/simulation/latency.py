@@ -5,18 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from math import log1p
 from random import Random
-from typing import Protocol
 
 MILLISECOND = 1_000
 SECOND = 1_000_000
 """In microseconds. Virtual time is a whole number of microseconds, so that sums are exact."""
-
-
-class Latency(Protocol):
-    """A distribution of times."""
-
-    def draw(self, random: Random) -> int:
-        """A time in microseconds, 0 or more."""
 
 
 @dataclass(frozen=True)
@@ -40,3 +32,7 @@ class Exponential:
     def draw(self, random: Random) -> int:
         """The sum, rounded down."""
         return self.low + int(-self.mean * log1p(-random.random()))
+
+
+Latency = Constant | Exponential
+"""A distribution of times."""

@@ -15,11 +15,8 @@ class MultiPaxosHost(LogHost):
     The state machine is not persisted. After a crash, it applies the whole log again.
     """
 
-    __slots__ = ()
-
     node: Node | None
     disk: Disk[MemoryStorage, Ready]
-    machine: StateMachine
     writing: Ready | None
 
     def __init__(self, config: Config, random: Callable[[int], int], machine: Callable[[], StateMachine] = CommandLog) -> None:
@@ -44,9 +41,6 @@ class MultiPaxosHost(LogHost):
 
     def finish_write(self) -> list[Message]:
         """Duties 1 to 4 and 9, second half."""
-        if self.writing is not None:
-            self.disk.storage.write(self.writing)
-            self.disk.unsynced = []
         return self._end(self._written())
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from random import Random
 
@@ -28,13 +28,12 @@ class Link:
     cut: bool = False
     """If true, nothing arrives."""
 
-    def arrivals(self, random: Random) -> Iterator[int]:
+    def arrivals(self, random: Random) -> list[int]:
         """The delays after which a message arrives: none, one or two."""
         if self.cut or (self.loss and random.random() < self.loss):
-            return
-        yield self._time(random)
-        if self.duplication and random.random() < self.duplication:
-            yield self._time(random)
+            return []
+        first = self._time(random)
+        return [first, self._time(random)] if self.duplication and random.random() < self.duplication else [first]
 
     def _time(self, random: Random) -> int:
         if self.reordering and random.random() < self.reordering:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TypeAlias
 
@@ -55,15 +55,12 @@ class PaxosHost(Host):
     clients' commands, which change nothing more.
     """
 
-    __slots__ = ("_decided", "_proposed")
-
     node: PaxosNode | None
     disk: Disk[PaxosStorage, Write]
-    machine: StateMachine
     writing: list[tuple[Acceptor | Proposer, list[Message]]] | None
 
     def __init__(self, config: Config, random: Callable[[int], int], machine: Callable[[], StateMachine] = CommandLog) -> None:
-        super().__init__(config, random, machine, Disk(PaxosStorage(AcceptorState(), ProposerState()), _put, _whole))
+        super().__init__(config, random, machine, Disk(PaxosStorage(AcceptorState(), ProposerState()), _put, lambda state: [state]))
 
     def _make_node(self) -> PaxosNode:
         """Duty 3: create the state machines from their persisted state."""
@@ -85,26 +82,21 @@ class PaxosHost(Host):
 
     def receive(self, message: Message) -> None:
         """A message arrives."""
-        node: PaxosNode = self._up()
-        node.step(message)
-        if node.chosen is not None:
-            self._decide(node.chosen)
+        super().receive(message)
+        self._answer()
 
     def propose(self, command: bytes) -> None:
         """A client's command arrives. If the proposer is busy with another one, the client waits until it is known which command is chosen."""
         node: PaxosNode = self._up()
         self._proposed.append(command)
-        if node.chosen is not None:
-            self._decide(node.chosen)
-        elif node.proposer.phase is Phase.IDLE:
+        self._answer()
+        if node.chosen is None and node.proposer.phase is Phase.IDLE:
             node.proposer.propose(command)
 
     def read(self, context: bytes) -> None:
         """A client's read arrives. It is answered once the node knows the chosen command."""
-        node: PaxosNode = self._up()
         self._reads.append(context)
-        if node.chosen is not None:
-            self._decide(node.chosen)
+        self._answer()
 
     def begin_write(self) -> list[Message]:
         """Duties 1 and 2, first half. No message may leave before the write."""
@@ -125,7 +117,10 @@ class PaxosHost(Host):
             machine.advance()
         return [message for _, messages in done for message in messages]
 
-    def _decide(self, chosen: bytes) -> None:
+    def _answer(self) -> None:
+        """Answer the waiting clients, if the node knows the chosen command."""
+        if (chosen := self._up().chosen) is None:
+            return
         if not self._decided:
             self._decided = True
             self.completed.append((chosen, self.machine.apply(chosen)))
@@ -139,8 +134,3 @@ def _put(storage: PaxosStorage, write: Write) -> None:
         storage.acceptor = write
     else:
         storage.proposer = write
-
-
-def _whole(write: Write) -> Iterator[Write]:
-    """A state is written as a whole."""
-    yield write

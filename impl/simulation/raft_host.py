@@ -16,11 +16,8 @@ Write: TypeAlias = HardState | Snapshot | Entries
 class RaftHost(LogHost):
     """A Raft node, its disk and its state machine. The node calls the tracer with each of its events."""
 
-    __slots__ = ("_tracer",)
-
     node: Raft | None
     disk: Disk[MemoryStorage, Write]
-    machine: StateMachine
     writing: Ready | None
 
     def __init__(self, config: Config, random: Callable[[int], int], machine: Callable[[], StateMachine] = CommandLog, tracer: Tracer | None = None) -> None:

@@ -10,6 +10,7 @@ from typing import Any
 from impl import paxos, raft
 from impl.raft import Role, Tracer
 from impl.raft.messages import InstallSnapshot
+from impl.simulation import faults
 from impl.simulation.clients import Clients, Handler
 from impl.simulation.cluster import Cluster
 from impl.simulation.events import BeginWrite, Compact, Crash, Deliver, Event, FinishWrite, Observer, ReportSnapshot, Restart, Tick, Transfer
@@ -18,7 +19,7 @@ from impl.simulation.history import Operation
 from impl.simulation.host import Host
 from impl.simulation.latency import MILLISECOND
 from impl.simulation.machines import Sessions
-from impl.simulation.network import full_mesh
+from impl.simulation.network import Link, full_mesh
 from impl.simulation.raft_host import RaftHost
 from impl.simulation.workload import OBJECTS, READS, Workload
 
@@ -68,12 +69,10 @@ class Simulation:
         self._tearing: dict[int, int] = {}
         """Hosts that will crash during their next write, with the number of parts that survive."""
         self._lasting: list[LastingFault] = []
-        self._mesh = full_mesh(cluster.ids, cluster.link, cluster.links)
         self._take_conditions()
-        self._on_deliver, self._on_tick, self._on_written = self._deliver, self._tick, self._written
         clocks = Random(f"clocks of {seed}")
         for n in cluster.ids:  # the clocks do not tick at the same time
-            self.schedule(clocks.randrange(cluster.tick) + 1, self._on_tick, n, None)
+            self.schedule(clocks.randrange(cluster.tick) + 1, self._tick, n, None)
         for fault in faults:
             self.schedule(fault.at, self._fault_begins, 0, fault)
         self.clients = Clients(self, workload, Random(f"clients of {seed}"))
@@ -124,14 +123,11 @@ class Simulation:
     # --- Events at hosts
 
     def _tick(self, target: int, _: None) -> None:
-        self.schedule(self._ticks[target], self._on_tick, target, None)
+        self.schedule(self._ticks[target], self._tick, target, None)
         host = self.hosts[target]
-        if host.node is None:
-            return
-        host.tick()
-        if self._observer is not None:
-            self._observer(Tick(target))
-        self._work(host)
+        if host.node is not None:
+            host.tick()
+            self.happened(host, Tick(target))
 
     def _deliver(self, target: int, message: Any) -> None:
         host = self.hosts[target]
@@ -156,7 +152,7 @@ class Simulation:
             self._work(host)
 
     def happened(self, host: Host, event: Event) -> None:
-        """Something else has changed a host."""
+        """An event has changed a host."""
         if self._observer is not None:
             self._observer(event)
         self._work(host)
@@ -174,12 +170,12 @@ class Simulation:
             if not host.must_sync():
                 self._finish(host)
             elif host.id in self._tearing:
-                self._crash(host, self._tearing.pop(host.id))
+                self.crash(host.id, self._tearing.pop(host.id))
             else:
                 usual = self.cluster.disk.draw(self._disks)
                 # The rest of the write is as fast as usual when the faults have ended.
                 time = min(int(self._disk_factors[host.id] * usual), max(0, self._slow_until[host.id] - self.now) + usual)
-                self.schedule(time, self._on_written, host.id, self._lives[host.id])
+                self.schedule(time, self._written, host.id, self._lives[host.id])
 
     def _finish(self, host: Host) -> None:
         sent = host.finish_write()
@@ -192,16 +188,14 @@ class Simulation:
 
     def _send(self, messages: list[Any]) -> None:
         for message in messages:
-            receiver = message.receiver
-            link, plain = self._links[message.sender, receiver]
-            if plain:
-                self.schedule(link.latency.draw(self._network), self._on_deliver, receiver, message)
+            link, plain = self._links[message.sender, message.receiver]
+            if plain:  # the usual case, and a good part of a run's time
+                self.schedule(link.latency.draw(self._network), self._deliver, message.receiver, message)
                 continue
-            arrives = False
-            for time in link.arrivals(self._network):
-                self.schedule(time, self._on_deliver, receiver, message)
-                arrives = True
-            if not arrives:
+            delays = link.arrivals(self._network)
+            for delay in delays:
+                self.schedule(delay, self._deliver, message.receiver, message)
+            if not delays:
                 self._lost(message)
 
     def _lost(self, message: Any) -> None:
@@ -222,61 +216,57 @@ class Simulation:
             self._lasting.append(fault)
             self._take_conditions()
             self.schedule(fault.until - self.now, self._fault_ends, 0, fault)
-        fault.begin(self)
+        match fault:
+            case faults.Crash(hosts=hosts, surviving=int(surviving)):
+                self._tearing |= dict.fromkeys(hosts, surviving)
+            case faults.Crash(hosts=hosts):
+                for n in hosts:
+                    self.crash(n)
+            case faults.Transfer(target=target):
+                for host in self.hosts.values():
+                    if isinstance(host, RaftHost) and host.id != target and host.node is not None and host.node.role is Role.LEADER:
+                        host.transfer(target)
+                        self.happened(host, Transfer(host.id, target))
+            case faults.Compact(host=n) if isinstance(found := self.hosts[n], RaftHost) and found.can_compact():
+                found.compact(found.applied_index)
+                self.happened(found, Compact(n, found.applied_index))
 
     def _fault_ends(self, _: int, fault: LastingFault) -> None:
         self._lasting.remove(fault)
         self._take_conditions()
-        fault.end(self)
+        for n in fault.hosts if isinstance(fault, faults.Crash) else ():
+            self._tearing.pop(n, None)
+            if self.hosts[n].node is None:
+                self.hosts[n].restart()
+                self.happened(self.hosts[n], Restart(n))
 
     def _take_conditions(self) -> None:
         """Compute links, clocks and disks from the original ones and the present faults."""
-        links, ids = dict(self._mesh), self.cluster.ids
+        ids = self.cluster.ids
+        links = full_mesh(ids, self.cluster.link, self.cluster.links)
         ticks = {n: self.cluster.tick * self.cluster.clocks.get(n, 1.0) for n in ids}
         self._disk_factors, self._slow_until = dict.fromkeys(ids, 1.0), dict.fromkeys(ids, 0)
         for fault in self._lasting:
-            links = {way: fault.link(way, link) for way, link in links.items()}
-            for n in ids:
-                ticks[n] *= fault.slower_clock(n)
-                self._disk_factors[n] *= fault.slower_disk(n)
-                if fault.slower_disk(n) != 1:
+            match fault:
+                case faults.Partition(side=side):
+                    links |= {(a, b): Link(cut=True) for a, b in links if (a in side) != (b in side)}
+                case faults.OneWay(side=side):
+                    links |= {(a, b): Link(cut=True) for a, b in links if a in side and b not in side}
+                case faults.Unreliable():
+                    links |= {(a, b): link.worse(fault.loss, fault.duplication, fault.reordering) for (a, b), link in links.items() if a != b}
+                case faults.Drift(host=n):
+                    ticks[n] *= fault.factor
+                case faults.SlowDisk(host=n):
+                    self._disk_factors[n] *= fault.factor
                     self._slow_until[n] = max(self._slow_until[n], fault.until)
         self._links = {way: (link, link.is_plain) for way, link in links.items()}
         self._ticks = {n: max(1, round(time)) for n, time in ticks.items()}
 
-    def crash(self, host: int) -> None:
-        """Crash a host. It loses everything that is not synced."""
+    def crash(self, host: int, surviving: int = 0) -> None:
+        """Crash a host, unless it is down. Of the writes that are not synced, only the first `surviving` parts reach its disk."""
         if self.hosts[host].node is not None:
-            self._crash(self.hosts[host], 0)
-
-    def crash_while_writing(self, host: int, surviving: int) -> None:
-        """Crash a host during its next write."""
-        self._tearing[host] = surviving
-
-    def _crash(self, host: Host, surviving: int) -> None:
-        host.crash(surviving)
-        self._lives[host.id] += 1
-        self.clients.disconnect(host.id)
-        if self._observer is not None:
-            self._observer(Crash(host.id, surviving))
-
-    def restart(self, host: int) -> None:
-        """Restart a host from its disk."""
-        self._tearing.pop(host, None)
-        if self.hosts[host].node is None:
-            self.hosts[host].restart()
-            self.happened(self.hosts[host], Restart(host))
-
-    def transfer(self, target: int) -> None:
-        """Let the leader hand over."""
-        for host in self.hosts.values():
-            if isinstance(host, RaftHost) and host.id != target and host.node is not None and host.node.role is Role.LEADER:
-                host.transfer(target)
-                self.happened(host, Transfer(host.id, target))
-
-    def compact(self, host: int) -> None:
-        """Let a host replace its log by a snapshot."""
-        found = self.hosts[host]
-        if isinstance(found, RaftHost) and found.can_compact():
-            found.compact(found.applied_index)
-            self.happened(found, Compact(host, found.applied_index))
+            self.hosts[host].crash(surviving)
+            self._lives[host] += 1
+            self.clients.disconnect(host)
+            if self._observer is not None:
+                self._observer(Crash(host, surviving))
