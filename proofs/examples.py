@@ -9,8 +9,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from model_check.behaviour.verdict import EngineError
-from model_check.bounded.circuit import Solver
 from model_check.bounded.counterexample import InductionSteps
 from model_check.prove.finite_models import SLOTS, sizes_of_clusters
 from proofs import SHIPPED, shipped_proof
@@ -62,24 +60,13 @@ def examples(protocol: type[Protocol]) -> Iterator[Example]:
 
 
 def _example(cluster: Protocol, action: str) -> tuple[State, Step, State] | None:
-    properties = [p for p in cluster.ir.properties if p.kind in ("invariant", "action_property")]
+    properties = cluster.ir.safety_properties
     unrolling = InductionSteps(cluster, 1, properties, SLOTS)
     circuit, (move,), (before, after) = unrolling.encoder.circuit, unrolling.moves, unrolling.states
     taken = next(t.literal for t in move.actions if t.action.name == action)
     wanted = circuit.all_of((taken, -move.undefined, -unrolling.encoder.same(before, after)))
-    solver = Solver(circuit)
-    for condition in unrolling.conditions:
-        solver.require(condition)
-    answer = solver.check(wanted)
-    if answer.verdict != "sat":
-        return None
-    answer = unrolling.smaller(solver, wanted, answer)
-    domains = unrolling.encoder.domains
-    state, step = domains.decode_state(answer, before), move.decode(domains, answer)
-    reached = cluster.step(state, step)
-    if not all(cluster.holds(p, state) for p in cluster.ir.of_kind("invariant")):
-        raise EngineError(f"internal error: CPython finds a lemma false before {step}; please report it")
-    return state, step, reached
+    found = unrolling.find("", wanted)
+    return None if found is None else (found.states[0], found.steps[0], found.states[1])
 
 
 def main() -> None:

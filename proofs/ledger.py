@@ -1,8 +1,7 @@
 """Writes a proof's ledger anew: `python -m proofs.ledger raft`.
 
-For each path of each obligation a small support is kept: the lemmas that the solver needs to discharge it, and none
-that it can do without. What the present ledger says is kept where it still serves, and quickly, with every seed;
-elsewhere a support is sought and made smaller lemma by lemma.
+The ledger keeps a small support for each path of each obligation: only the lemmas that the solver needs. A support of the present
+ledger stays if it still works quickly with every seed. Otherwise a new one is searched, and made smaller lemma by lemma.
 """
 
 from __future__ import annotations
@@ -17,7 +16,7 @@ from model_check.behaviour.files import write_file
 from model_check.prove.ledger import ledger_of, ledger_text, read_ledger, redundant
 from model_check.prove.obligations import Obligation, Query, obligations_of
 from model_check.prove.proof import check_provable
-from model_check.prove.prover import Discharge, Hint, Limits, Prover, Support
+from model_check.prove.prover import Discharge, Limits, Prover, Support
 from proofs import find_proof
 
 QUICK, SMALL, PATIENCE = 0.5, 8, 2.0
@@ -65,7 +64,7 @@ class Search:
                 break
         return best
 
-    def discharge(self, obligation: Obligation, hint: Hint | None) -> Discharge:
+    def discharge(self, obligation: Obligation, hint: Discharge | None) -> Discharge:
         """An obligation's entry in the ledger."""
         supports: list[Support] = []
         seconds = 0.0
@@ -94,7 +93,7 @@ def main(spec: str, seeds: int) -> None:
         outcomes.append(found)
         if not found.discharged or found.seconds > 1:
             click.echo(f"{obligation.action}/{obligation.lemma}: {found.result}, {found.seconds:.1f} s, {sum(map(len, found.support))} lemmas")
-    unused = redundant(protocol, {f.obligation: Hint(f.support) for f in outcomes})
+    unused = redundant(protocol, {f.obligation: f for f in outcomes})
     if unused:
         click.echo(f"redundant (no obligation of another lemma uses them): {', '.join(unused)}")
     write_file(ledger_of(protocol), ledger_text(protocol, outcomes, search.prover.limits.seed))

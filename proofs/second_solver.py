@@ -38,8 +38,8 @@ class Opinion:
 
 def script(prover: Prover, query: Query, support: Support) -> str:
     """One path's query as an SMT-LIB script. It must be unsatisfiable."""
-    lemmas, solver = [prover.known(name) for name in support], z3.Solver()  # a lemma can add axioms, so it comes before them
-    solver.add(*prover.encoding.axioms, *query.facts, query.goal, *lemmas)
+    solver = z3.Solver()
+    solver.add(*prover.formulas(query, support))
     return f"(set-logic ALL)\n{solver.to_smt2()}"
 
 

@@ -7,33 +7,29 @@ from dataclasses import dataclass, field
 from model_check.bounded.circuit import FALSE, Literal
 from model_check.bounded.steps import Encoder
 from model_check.bounded.values import Element, Entries, Mask, Optional, Record, Slots, Table, Truth, Value, Variables
-from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
+from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType, closure
 
 
 @dataclass
 class Arbitrary:
     """Makes values from fresh variables. `valid` has their conditions.
 
-    Some sets have too many possible members for one literal each. They have at most `slots` members, and `bounded` has the names of their
-    variables.
+    Some sets have too many possible members for one literal each. They have at most `slots` members.
     """
 
     encoder: Encoder
     slots: int
     valid: list[Literal] = field(default_factory=list)
-    bounded: list[str] = field(default_factory=list)
 
     def state(self) -> Variables:
         """An arbitrary state."""
-        found: Variables = {}
-        for variable in self.encoder.protocol.ir.variables:
-            before = self._limited
-            found[variable.name] = self.value(variable.type)
-            if self._limited > before:
-                self.bounded.append(variable.name)
-        return found
+        return {v.name: self.value(v.type) for v in self.encoder.protocol.ir.variables}
 
-    _limited: int = 0
+    @property
+    def bounded(self) -> tuple[str, ...]:
+        """The variables with sets that `slots` limits."""
+        variables, small = self.encoder.protocol.ir.variables, self.encoder.domains.small
+        return tuple(v.name for v in variables if any(isinstance(t, SetType) and not small(t.of) for t in closure([v.type])))
 
     def value(self, type_: Type) -> Value:
         """An arbitrary value of a type."""
@@ -50,7 +46,6 @@ class Arbitrary:
             case SetType(of=of) if domains.small(of):
                 return Mask(of, tuple((i, circuit.variable()) for i in range(domains.count(of))))
             case SetType(of=of):
-                self._limited += 1
                 return Slots(tuple((circuit.variable(), self.value(of)) for _ in range(self.slots)))
             case SeqType() | WindowType():
                 return self._entries(type_)

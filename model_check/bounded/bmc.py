@@ -72,7 +72,7 @@ def bmc(
 def _chosen(protocol: Protocol, properties: tuple[str, ...] | None) -> tuple[ir.Property, ...]:
     """The properties to check. The type invariant is left out: the encoding has only values of the declared types."""
     wanted = None if properties is None else resolve_names(protocol, "property", properties)
-    return tuple(p for p in protocol.ir.properties if p.kind in ("invariant", "action_property") and (wanted is None or p.name in wanted))
+    return tuple(p for p in protocol.ir.safety_properties if wanted is None or p.name in wanted)
 
 
 class _Search:
@@ -99,8 +99,7 @@ class _Search:
         with guarded(self.protocol, "init", None):
             self.protocol.initial_states()
         initial = self.encoder.initial()
-        for condition in (*initial.valid, *self.precedence.begin(initial.arguments)):
-            self.solver.require(condition)
+        self.solver.require(*initial.valid, *self.precedence.begin(initial.arguments))
         return initial.state
 
     def run(self, progress: Callable[[int, float], None] | None) -> BmcResult:
@@ -135,17 +134,16 @@ class _Search:
         run = self.unrolling
         if run.moves:
             self.solver.require(-self.encoder.same(*run.states[-2:]))
-            self.solver.require(-run.moves[-1].undefined)
+            self.solver.require(-run.undefined)
         for constraint in self.constraints:
             self.solver.require(run.value(constraint)[0])
         move = run.step()
-        for condition in (*move.valid, *self.precedence.step(move)):
-            self.solver.require(condition)
+        self.solver.require(*move.valid, *self.precedence.step(move))
 
     def _query(self) -> tuple[Answer, list[tuple[str, Literal]]]:
         """Ask for a violation in the last state or step. If there is none, the solver may rely on that from now on."""
         run, circuit, found = self.unrolling, self.encoder.circuit, list[tuple[str, Literal]]()
-        undefined = [move.undefined for move in run.moves[-1:]]
+        undefined = [run.undefined]
         for prop in self.properties:
             if run.moves or not prop.on_step:
                 holds, defined = run.value(prop)
@@ -167,8 +165,7 @@ class _Search:
 
     def _undefined(self, answer: Answer) -> IonianError:
         """The error that CPython raises for the expression without a value in a model."""
-        moves = self.unrolling.moves
-        taken = len(moves) - 1 if moves and answer.value(moves[-1].undefined) else len(moves)
+        taken = len(self.unrolling.moves) - answer.value(self.unrolling.undefined)
         states = self._trace(answer, taken).states
         for _ in successors(self.protocol, states[-1]):
             pass
@@ -179,7 +176,7 @@ class _Search:
         """The first steps of a model, each taken again by CPython. Raises EngineError if the states differ."""
         states, taken = self.unrolling.decode(answer, steps)
         if self.start is None and states[0] not in self.protocol.initial_states():
-            raise EngineError("internal error: the solver's initial state is none for CPython; please report it")
+            raise EngineError("internal error: CPython does not confirm the solver's initial state; please report it")
         before = self.start or Trace(Origin.of(self.protocol), states[0])
         return Trace(Origin.of(self.protocol), before.initial, (*before.steps, *zip(taken, states[1:], strict=True)))
 

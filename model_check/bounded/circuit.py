@@ -10,7 +10,7 @@ a number takes one look-up in a dictionary. Only gates below an asserted or assu
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor, wait
 from typing import Any, TypeAlias
 
@@ -23,7 +23,10 @@ FALSE: Literal = -1
 
 
 class Circuit:
-    """Gates over variables. Building a gate twice gives the same literal."""
+    """Gates over variables. Building a gate twice gives the same literal.
+
+    A definition is `(0, *inputs)` for a conjunction, and `(1, condition, then, otherwise)` for a choice.
+    """
 
     def __init__(self) -> None:
         self.count = 1
@@ -90,47 +93,27 @@ class Circuit:
             self._gates[found] = definition
         return found
 
-    def evaluate(self, literal: Literal, values: dict[int, bool], variable: Callable[[int], bool]) -> None:
-        """Compute the gates below a literal from the values of variables, and store the results in `values`."""
-        stack = [abs(literal)]
+    def below(self, roots: Iterable[Literal], known: set[int]) -> Iterator[tuple[int, tuple[int, ...]]]:
+        """The gates and variables below some literals that are not in `known` yet; it adds them there. A variable's definition is empty."""
+        stack = [abs(x) for x in roots]
         while stack:
-            x = stack[-1]
-            inputs = () if x in values else self._gates.get(x, ())[1:]
-            missing = [abs(i) for i in inputs if abs(i) not in values]
-            if missing:
-                stack += missing
-                continue
-            stack.pop()
-            if x in values:
-                continue
-            found = [values[abs(i)] == (i > 0) for i in inputs]
-            if not found:
-                values[x] = variable(x)
-            elif self._gates[x][0] == 0:
-                values[x] = all(found)
-            else:
-                values[x] = found[1] if found[0] else found[2]
+            x = stack.pop()
+            if x not in known:
+                known.add(x)
+                definition = self._gates.get(x, ())
+                stack += map(abs, definition[1:])
+                yield x, definition
 
     def clauses(self, roots: Iterable[Literal], known: set[int]) -> list[tuple[int, ...]]:
         """The clauses that define all gates below some literals, except the known gates. Adds the new gates to `known`."""
         found: list[tuple[int, ...]] = []
-        stack = [abs(x) for x in roots]
-        while stack:
-            x = stack.pop()
-            if x in known:
-                continue
-            known.add(x)
-            definition = self._gates.get(x)
-            if definition is None:
-                continue
-            kind, *inputs = definition
-            stack += [abs(i) for i in inputs]
-            if kind == 0:
-                found += [(-x, i) for i in inputs]
-                found.append((x, *(-i for i in inputs)))
-            else:
-                c, a, b = inputs
-                found += [(-c, -a, x), (-c, a, -x), (c, -b, x), (c, b, -x), (-a, -b, x), (a, b, -x)]
+        for x, definition in self.below(roots, known):
+            match definition:
+                case (0, *inputs):
+                    found += [(-x, i) for i in inputs]
+                    found.append((x, *(-i for i in inputs)))
+                case (1, c, a, b):
+                    found += [(-c, -a, x), (-c, a, -x), (c, -b, x), (c, b, -x), (-a, -b, x), (a, b, -x)]
         return found
 
 
@@ -139,17 +122,24 @@ class Answer:
 
     def __init__(self, verdict: str, circuit: Circuit, reason: str = "", model: Any = None) -> None:
         self.verdict, self.reason, self._circuit, self._model = verdict, reason, circuit, model
-        self._values: dict[int, bool] = {1: True}
+        self._known, self._true = {TRUE}, {TRUE}
 
     def value(self, literal: Literal) -> bool:
         """The truth value of a literal in the model.
 
         Gates that the solver has not seen are computed from its variables. A variable without a value in the model is false.
         """
-        if abs(literal) not in self._values:
-            self._circuit.evaluate(literal, self._values, lambda x: z3.is_true(self._model.eval(z3.Bool(x))))
-        found = self._values[abs(literal)]
-        return found if literal > 0 else not found
+        # A gate has a greater number than its inputs, so they come before it.
+        for x, definition in sorted(self._circuit.below([literal], self._known)):
+            match definition:
+                case (0, *inputs):
+                    holds = self._true.issuperset(inputs)
+                case (1, condition, then, otherwise):
+                    holds = (then if condition in self._true else otherwise) in self._true
+                case _:
+                    holds = z3.is_true(self._model.eval(z3.Bool(x)))
+            self._true.add(x if holds else -x)
+        return literal in self._true
 
 
 class Solver:
@@ -166,10 +156,9 @@ class Solver:
         self._pending: list[Literal] = []
         self.clauses = 0
 
-    def require(self, literal: Literal) -> None:
-        """Assert a literal permanently."""
-        if literal != TRUE:
-            self._pending.append(literal)
+    def require(self, *literals: Literal) -> None:
+        """Assert literals permanently."""
+        self._pending += [x for x in literals if x != TRUE]
 
     def _hand_over(self, assumed: Literal) -> None:
         clauses = self.circuit.clauses([*self._pending, assumed], self._known)

@@ -80,8 +80,14 @@ class InductionSteps(Unrolling):
     def failing(self, prop: ir.Property) -> Literal:
         """The condition that the last state, or step, violates a property, and that every expression has a value."""
         holds, defined = self.value(prop)
-        undefined = [move.undefined for move in self.moves[-1:]]
-        return self.encoder.circuit.all_of((*(-x for x in undefined), defined, -holds))
+        return self.encoder.circuit.all_of((-self.undefined, defined, -holds))
+
+    def find(self, goal: str, condition: Literal, deadline: float | None = None) -> Counterexample | None:
+        """Steps from a small state that satisfy a condition, confirmed by CPython. None if there are none, or if the time is up."""
+        solver = Solver(self.encoder.circuit, deadline)
+        solver.require(*self.conditions)
+        answer = solver.check(condition)
+        return self.counterexample(goal, self.smaller(solver, condition, answer)) if answer.verdict == "sat" else None
 
     # --- decoding the solver's answer
 
@@ -98,12 +104,12 @@ class InductionSteps(Unrolling):
     def counterexample(self, goal: str, answer: Answer) -> Counterexample:
         """The states and steps of a model. CPython takes each step and evaluates each property again."""
         # If a step has no value, there is no state after it.
-        cut_short = bool(self.moves) and answer.value(self.moves[-1].undefined)
+        cut_short = answer.value(self.undefined)
         states, steps = self.decode(answer, len(self.moves) - cut_short)
         if cut_short:
             steps.append(self.moves[-1].decode(self.encoder.domains, answer))
         for prop in self.assumed:
-            if not prop.on_step and prop in self.protocol.ir.properties and not self.protocol.holds(prop, states[0]):
+            if not prop.on_step and not self.protocol.holds(prop, states[0]):
                 raise EngineError(f"internal error: CPython finds `{prop.name}` false at the start of a counterexample to induction; please report it")
         if goal == DEFINED:
             return Counterexample(goal, tuple(states), tuple(steps), None, without_value=self._without_value(states, steps))
@@ -116,18 +122,15 @@ class InductionSteps(Unrolling):
             if len(states) == len(steps):
                 with guarded(protocol, steps[-1], None):
                     protocol.step(states[-1], steps[-1])
-            evaluate(protocol, (p for p in protocol.ir.properties if p.kind in ("invariant", "action_property")), states)
+            evaluate(protocol, protocol.ir.safety_properties, states)
         except SpecError as error:
             return str(error)
-        if any(p not in protocol.ir.properties for p in self.assumed):
-            return "in a lemma"
         raise EngineError("internal error: CPython finds a value everywhere in a counterexample to induction; please report it")
 
     def meets_no_value(self, properties: Sequence[ir.Property]) -> Literal:
         """The condition that the last step, or one of some properties after it, evaluates an expression without a value."""
-        circuit, step = self.encoder.circuit, [move.undefined for move in self.moves[-1:]]
-        late = [circuit.all_of((*(-x for x in step), -self.value(prop)[1])) for prop in properties]
-        return circuit.any_of((*step, *late))
+        late = [self.encoder.circuit.both(-self.undefined, -self.value(prop)[1]) for prop in properties]
+        return self.encoder.circuit.any_of((self.undefined, *late))
 
 
 def explain_failure(protocol: Protocol, goal: str, states: Sequence[State]) -> Explanation | None:

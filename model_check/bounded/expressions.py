@@ -9,12 +9,14 @@ from __future__ import annotations
 import operator
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from typing import TypeVar
 
 from model_check.bounded.circuit import FALSE, TRUE, Literal
 from model_check.bounded.values import Algebra, Element, Entries, Mask, Number, Optional, Record, Table, Truth, Value, Variables, ordinal
 from spec.language import ir
-from spec.language.types import BoolType, EnumType, IntType, MapType, NoneType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
+from spec.language.types import BoolType, EnumType, IntType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
 
+V = TypeVar("V", bound=Value)
 OPERATIONS: dict[str, Callable[[int, int], int]] = {"+": operator.add, "-": operator.sub, "*": operator.mul, "//": operator.floordiv, "%": operator.mod}
 
 
@@ -44,10 +46,10 @@ class Evaluator:
 
     # --- the path
 
-    def under(self, condition: Literal, body: Callable[[], Value]) -> Value:
+    def under(self, condition: Literal, e: ir.Expr) -> Value:
         """Evaluate an expression on the path on which a condition holds."""
         saved, self.path = self.path, (*self.path, condition)
-        found = body()
+        found = self.value(e)
         self.path = saved
         return found
 
@@ -77,28 +79,17 @@ class Evaluator:
 
     def truth(self, e: ir.Expr) -> Literal:
         """The value of a condition."""
-        found = self.value(e)
-        assert isinstance(found, Truth)
-        return found.literal
+        return self.value_as(Truth, e).literal
 
-    def _element(self, e: ir.Expr) -> Element:
+    def value_as(self, kind: type[V], e: ir.Expr) -> V:
+        """The value of an expression whose type says which kind of value it is."""
         found = self.value(e)
-        assert isinstance(found, Element)
+        assert isinstance(found, kind)
         return found
 
     def _Const(self, e: ir.Const) -> Value:
-        match e.type:
-            case BoolType():
-                return Truth(TRUE if e.value else FALSE)
-            case OptionType() | NoneType():
-                return Optional(FALSE, None)
-            case IntType():
-                return Number(((int(e.value or 0), TRUE),))
-            case SortType() | EnumType():
-                # A number beyond the scope, to which an element is compared, equals no element.
-                return self.domains.element(e.type, int(e.value or 0))
-            case _:
-                raise AssertionError(e)
+        # A number beyond the scope, to which an element is compared, equals no element.
+        return self.domains.constant(e.type, e.value)
 
     def _Name(self, e: ir.Name) -> Value:
         return self.names[e.name]
@@ -114,20 +105,15 @@ class Evaluator:
         return Optional(TRUE, self.value(e.value))
 
     def _Unwrap(self, e: ir.Unwrap) -> Value:
-        option = self.value(e.option)
-        assert isinstance(option, Optional)
+        option = self.value_as(Optional, e.option)
         self.undefined_if(-option.there)
         return self.some_value(e.type) if option.value is None else option.value
 
     def some_value(self, type_: Type) -> Value:
         """An arbitrary value of a type, used in place of a missing one."""
         match type_:
-            case BoolType():
-                return Truth(FALSE)
-            case SortType() | EnumType():
-                return self.domains.element(type_, 0)
-            case IntType():
-                return Number(((0, TRUE),))
+            case BoolType() | SortType() | EnumType() | IntType():
+                return self.domains.constant(type_, 0)
             case OptionType():
                 return Optional(FALSE, None)
             case RecordType(fields=fields):
@@ -143,9 +129,7 @@ class Evaluator:
                 raise AssertionError(type_)
 
     def _IsNone(self, e: ir.IsNone) -> Value:
-        option = self.value(e.option)
-        assert isinstance(option, Optional)
-        return Truth(-option.there)
+        return Truth(-self.value_as(Optional, e.option).there)
 
     def _Not(self, e: ir.Not) -> Value:
         return Truth(-self.truth(e.operand))
@@ -180,9 +164,7 @@ class Evaluator:
         condition = self.truth(e.condition)
         if condition in (TRUE, FALSE):
             return self.value(e.then if condition == TRUE else e.otherwise)
-        then = self.under(condition, lambda: self.value(e.then))
-        otherwise = self.under(-condition, lambda: self.value(e.otherwise))
-        return self.algebra.mux(condition, then, otherwise)
+        return self.algebra.mux(condition, self.under(condition, e.then), self.under(-condition, e.otherwise))
 
     def _LetIn(self, e: ir.LetIn) -> Value:
         self.names[e.name] = self.value(e.value)
@@ -199,70 +181,62 @@ class Evaluator:
         return Record(tuple(self.value(f) for f in e.fields))
 
     def _Entry(self, e: ir.Entry) -> Value:
-        found = self.value(e.map)
-        assert isinstance(found, Table)
-        return self._at_keys(found, e.keys)
+        return self._at_keys(self.value_as(Table, e.map), e.keys)
 
     def _Field(self, e: ir.Field) -> Value:
         assert isinstance(e.record.type, RecordType)
-        record = self.value(e.record)
-        assert isinstance(record, Record)
+        record = self.value_as(Record, e.record)
         return record.fields[[name for name, _ in e.record.type.fields].index(e.name)]
-
-    def _entries(self, e: ir.Expr) -> Entries:
-        found = self.value(e)
-        assert isinstance(found, Entries)
-        return found
 
     def _EmptySeq(self, e: ir.Expr) -> Value:
         return self.some_value(e.type)
 
     def _Bound(self, e: ir.Bound) -> Value:
-        sequence = self._entries(e.sequence)
+        sequence = self.value_as(Entries, e.sequence)
         return sequence.last if e.which == "last" else sequence.after
 
     def _At(self, e: ir.At) -> Value:
-        sequence, position = self._entries(e.sequence), self._element(e.position)
+        sequence, position = self.value_as(Entries, e.sequence), self.value_as(Element, e.position)
         occupied = (self.circuit.both(x, self.algebra.occupied(sequence, i)) for i, x in enumerate(position.literals) if 0 < i <= len(sequence.entries))
         self.undefined_if(-self.circuit.any_of(occupied))
         cases = [(x, v) for x, v in zip(position.literals[1:], sequence.entries, strict=False) if v is not None and x != FALSE]
         return self.algebra.choose(cases) if cases else self.some_value(e.type)
 
     def _Append(self, e: ir.Append) -> Value:
-        sequence, entry = self._entries(e.sequence), self.value(e.entry)
+        sequence, entry = self.value_as(Entries, e.sequence), self.value(e.entry)
         capacity, last = len(sequence.entries), sequence.last.literals
         self.leave_if(last[capacity])
         entries = tuple(entry if held is None else self.algebra.mux(last[i], entry, held) for i, held in enumerate(sequence.entries))
         return Entries(sequence.after, Element((FALSE, *last[:capacity], *last[capacity + 1 :])), entries)
 
     def _Slice(self, e: ir.Slice) -> Value:
-        sequence, after, last = self._entries(e.sequence), self._element(e.after), self._element(e.last)
+        sequence, after, last = self.value_as(Entries, e.sequence), self.value_as(Element, e.after), self.value_as(Element, e.last)
         self.undefined_if(self.circuit.any_of((self.algebra.less(last, after), self.algebra.less(sequence.last, last))))
         return Entries(after, last, sequence.entries)
 
     def _Splice(self, e: ir.Splice) -> Value:
-        sequence, at, window = self._entries(e.sequence), self._element(e.at), self._entries(e.window)
+        sequence, at, window = self.value_as(Entries, e.sequence), self.value_as(Element, e.at), self.value_as(Entries, e.window)
         beyond = self.circuit.any_of(self.circuit.both(x, self.circuit.any_of(at.literals[i + 2 :])) for i, x in enumerate(sequence.last.literals))
         within = self.circuit.all_of((self.algebra.less(window.after, at), -self.algebra.less(window.last, at), -beyond))
         self.undefined_if(-within)
         return self._joined(sequence, window, window.last, [self.circuit.any_of(at.literals[i + 1 :]) for i in range(1, len(sequence.entries) + 1)])
 
     def _Extend(self, e: ir.Extend) -> Value:
-        sequence, window = self._entries(e.sequence), self._entries(e.window)
+        sequence, window = self.value_as(Entries, e.sequence), self.value_as(Entries, e.window)
         self.undefined_if(self.algebra.less(sequence.last, window.after))
         last = self.algebra.mux(self.algebra.less(sequence.last, window.last), window.last, sequence.last)
         assert isinstance(last, Element)
         return self._joined(sequence, window, last, [self.algebra.occupied(sequence, i) for i in range(1, len(sequence.entries) + 1)])
 
     def _Part(self, e: ir.Part) -> Value:
-        sequence, first, last = self._entries(e.sequence), self._element(e.first), self._element(e.last)
+        sequence, first, last = self.value_as(Entries, e.sequence), self.value_as(Element, e.first), self.value_as(Element, e.last)
         length = dict(self.algebra.combine(ordinal(last), ordinal(first), lambda n, m: n + 1 - m).cases)
         outside = (first.literals[0], self.algebra.less(sequence.last, last), *(x for n, x in length.items() if n < 0))
         self.undefined_if(self.circuit.any_of(outside))
         return self.algebra.moved(sequence, [(x, i - 1) for i, x in enumerate(first.literals) if i > 0], length)
 
     def _Concat(self, e: ir.Concat) -> Value:
-        left, right = self._entries(e.left), self._entries(e.right)
+        left, right = self.value_as(Entries, e.left), self.value_as(Entries, e.right)
         lengths = ordinal(left.last)
         length = dict(self.algebra.combine(lengths, ordinal(right.last), operator.add).cases)
         self.leave_if(self.circuit.any_of(x for n, x in length.items() if n > len(left.entries)))
@@ -277,7 +251,7 @@ class Evaluator:
         return Entries(sequence.after, last, tuple(entries))
 
     def _Neighbour(self, e: ir.Neighbour) -> Value:
-        literals = self._element(e.of).literals
+        literals = self.value_as(Element, e.of).literals
         if e.by == 1:
             self.leave_if(literals[-1])
             return Element((FALSE, *literals[:-1]))
@@ -297,19 +271,14 @@ class Evaluator:
 
     # --- plain numbers
 
-    def _number(self, e: ir.Expr) -> Number:
-        found = self.value(e)
-        assert isinstance(found, Number)
-        return found
-
     def _Ordinal(self, e: ir.Ordinal) -> Value:
-        return ordinal(self._element(e.of))
+        return ordinal(self.value_as(Element, e.of))
 
     def _Arithmetic(self, e: ir.Arithmetic) -> Value:
-        return self.algebra.combine(self._number(e.left), self._number(e.right), OPERATIONS[e.operator])
+        return self.algebra.combine(self.value_as(Number, e.left), self.value_as(Number, e.right), OPERATIONS[e.operator])
 
     def _Shift(self, e: ir.Shift) -> Value:
-        of, by = ordinal(self._element(e.of)), self._number(e.by)
+        of, by = ordinal(self.value_as(Element, e.of)), self.value_as(Number, e.by)
         cases = dict(self.algebra.combine(of, by, OPERATIONS[e.operator]).cases)
         size = self.domains.size(e.type)
         self.leave_if(self.circuit.any_of(x for n, x in cases.items() if n >= size))
@@ -320,26 +289,21 @@ class Evaluator:
         return self.algebra.size(self.value(e.of))
 
     def _Constant(self, e: ir.Constant) -> Value:
-        return self.value(ir.Const(type=e.type, value=self.domains.protocol.context.constants[e.name]))
+        return self.domains.constant(e.type, self.domains.protocol.context.constants[e.name])
 
     def _SortSize(self, e: ir.SortSize) -> Value:
         return Number(((self.domains.size(e.of), TRUE),))
 
     def _Total(self, e: ir.Total) -> Value:
-        saved, parts = self.path, []
-        for there in self.over(e.binders, distinct=True):
-            parts.append((there, self._number(e.body)))
-        self.path = saved
-        return self.algebra.total(parts)
+        return self.algebra.total([(there, self.value_as(Number, e.body)) for there in self.over(e.binders, distinct=True)])
 
     def _ExtremumOver(self, e: ir.ExtremumOver) -> Value:
-        saved, found, any_there = self.path, self.some_value(e.type), FALSE
+        found, any_there = self.some_value(e.type), FALSE
         for there in self.over(e.binders):
             value = self.value(e.body)
             better = self.algebra.mux(any_there, self._best(e.operator, found, value), value)
             found = self.algebra.mux(there, better, found)
             any_there = self.circuit.any_of((any_there, there))
-        self.path = saved
         self.undefined_if(-any_there)
         return found
 
@@ -355,7 +319,7 @@ class Evaluator:
         return self._at_keys(found, e.keys)
 
     def _at_keys(self, table: Table, parts: tuple[ir.Expr, ...]) -> Value:
-        keys = [self._element(k) for k in parts]
+        keys = [self.value_as(Element, k) for k in parts]
         return self.algebra.choose([(self.at_key(keys, key), value) for key, value in table.entries])
 
     def at_key(self, keys: list[Element], key: tuple[int, ...]) -> Literal:
@@ -378,9 +342,7 @@ class Evaluator:
 
     def _SetComprehension(self, e: ir.SetComprehension) -> Value:
         assert isinstance(e.type, SetType)
-        saved = self.path
         found = [(there, self.value(e.element)) for there in self.over(e.binders)]
-        self.path = saved
         return self.algebra.collect(e.type.of, found)
 
     def _MapComprehension(self, e: ir.MapComprehension) -> Value:
@@ -389,32 +351,18 @@ class Evaluator:
         return Table(tuple((key, self.value(e.value)) for key, _ in zip(self.domains.keys(e.type), self.over(e.binders), strict=True)))
 
     def _IsQuorum(self, e: ir.IsQuorum) -> Value:
-        members = self.value(e.members)
-        assert isinstance(members, Mask)
+        members = self.value_as(Mask, e.members)
         bits = dict(members.bits)
         return Truth(self.circuit.any_of(self.circuit.all_of(bits.get(i, FALSE) for i in quorum) for quorum in self.quorums(e.sort)))
 
     def _IsMajority(self, e: ir.IsMajority) -> Value:
-        members, of = self.value(e.members), self.value(e.of)
-        assert isinstance(members, Mask) and isinstance(of, Mask)
-        inside = dict(members.bits)
-        # For each possible lead of the members over the others so far, its condition.
-        lead: dict[int, int] = {0: TRUE}
-        for i, bit in of.bits:
-            votes = (
-                (bit_of, step)
-                for bit_of, step in (
-                    (self.circuit.both(bit, inside.get(i, FALSE)), 1),
-                    (self.circuit.both(bit, -inside.get(i, FALSE)), -1),
-                    (-bit, 0),
-                )
-            )
-            ways: dict[int, list[int]] = {}
-            for taken, step in votes:
-                for ahead, so_far in lead.items():
-                    ways.setdefault(ahead + step, []).append(self.circuit.both(so_far, taken))
-            lead = {ahead: self.circuit.any_of(found) for ahead, found in ways.items()}
-        return Truth(self.circuit.any_of(literal for ahead, literal in lead.items() if ahead > 0))
+        inside, both = dict(self.value_as(Mask, e.members).bits), self.circuit.both
+        lead = Number(((0, TRUE),))  # of the members over the others
+        for i, counts in self.value_as(Mask, e.of).bits:
+            member = inside.get(i, FALSE)
+            vote = Number(((1, both(counts, member)), (-1, both(counts, -member)), (0, -counts)))
+            lead = self.algebra.combine(vote, lead, operator.add)
+        return Truth(self.circuit.any_of(literal for ahead, literal in lead.cases if ahead > 0))
 
     def quorums(self, sort: SortType) -> list[list[int]]:
         """The minimal quorums of a sort, as the numbers of their members."""
@@ -429,14 +377,12 @@ class Evaluator:
         Unless they are to be `distinct`, an element may come twice.
         """
         match domain:
-            case ir.SortDomain(type=BoolType()):
-                yield from ((TRUE, Truth(x)) for x in (FALSE, TRUE))
             case ir.SortDomain(type=type_):
-                yield from ((TRUE, self.domains.element(type_, i)) for i in range(self.domains.size(type_)))
+                yield from ((TRUE, self.domains.constant(type_, i)) for i in range(self.domains.size(type_)))
             case ir.SetDomain(set=members):
                 yield from (self.algebra.distinct if distinct else self.algebra.members)(self.value(members))
             case ir.IndexDomain(sequence=sequence):
-                entries = self._entries(sequence)
+                entries = self.value_as(Entries, sequence)
                 assert isinstance(sequence.type, (SeqType, WindowType))
                 for i in range(1, len(entries.entries) + 1):
                     yield self.algebra.occupied(entries, i), self.domains.element(sequence.type.index, i)
@@ -452,7 +398,11 @@ class Evaluator:
         """Bind the names to each combination of elements in turn. Yields the condition that the combination belongs to the domains and passes the filters.
 
         The body runs on the path with this condition. The caller may add literals to `decided`: CPython stops as soon as one of them is true.
+        After the last combination, the path is as before.
         """
+        if not binders:
+            yield TRUE
+            return
         binder, *rest = binders
         outer = self.path
         for belongs, element in self.domain(binder.domain, distinct):
@@ -466,11 +416,8 @@ class Evaluator:
                 self.path = (*self.path, there[-1])
             condition = self.circuit.all_of(there)
             if condition != FALSE:
-                if rest:
-                    for inner in self.over(tuple(rest), decided, distinct):
-                        yield self.circuit.both(condition, inner)
-                else:
-                    yield condition
+                for inner in self.over(tuple(rest), decided, distinct):
+                    yield self.circuit.both(condition, inner)
         self.path = outer
 
     def _Quantifier(self, e: ir.Quantifier) -> Value:
@@ -486,10 +433,9 @@ class Evaluator:
         return Truth(sign * self.circuit.any_of(decided))
 
     def _First(self, e: ir.First) -> Value:
-        saved, decided, found = self.path, [FALSE], []
+        decided, found = [FALSE], []
         for there in self.over((e.binder,), decided):
             found.append((self.circuit.both(there, -decided[0]), self.names[e.binder.name]))
             decided[:] = [self.circuit.any_of((*decided, there))]
-        self.path = saved
         found = [(condition, v) for condition, v in found if condition != FALSE]
         return Optional(decided[0], self.algebra.choose(found) if found else None)

@@ -21,7 +21,7 @@ from model_check.bounded.circuit import FALSE, Answer, Literal, Solver
 from model_check.bounded.counterexample import DEFINED, Counterexample, InductionSteps
 from model_check.explore import interpreter, memory
 from model_check.explore.contract import Options, Outcome, ending_in_order
-from spec.language import IonianError, Protocol, ScopeError, State, ir
+from spec.language import IonianError, Protocol, ScopeError, State
 from spec.quorums import symmetric
 
 _SMALL = 2 << 20
@@ -64,7 +64,6 @@ def induct(
     *,
     k: int = 1,
     properties: tuple[str, ...] | None = None,
-    lemmas: tuple[ir.Property, ...] = (),
     slots: int = 4,
     timeout: float | None = None,
     max_memory: int = 10**9,
@@ -79,7 +78,6 @@ def induct(
         protocol: The protocol at its scope.
         k: The number of steps.
         properties: The only goals, if given.
-        lemmas: Further invariants.
         slots: The greatest number of members of sets that are too large to try all members.
         timeout: The limit of time, in seconds.
         max_memory: The limit of memory for the explorer, in bytes. It searches for the first state of a counterexample to induction.
@@ -90,9 +88,8 @@ def induct(
     wanted = None if properties is None else resolve_names(protocol, "property", properties)
     if wanted is not None and set(wanted) <= {TYPE_INVARIANT}:
         raise IonianError(f"`{TYPE_INVARIANT}` needs no induction: Z3 uses only values of the declared types; name another property")
-    own = [p for p in protocol.ir.properties if p.kind in ("invariant", "action_property")]
     deadline = None if timeout is None else time.monotonic() + timeout
-    attempt = _Attempt(protocol, k, [*own, *lemmas], wanted, slots, deadline, max_memory)
+    attempt = _Attempt(protocol, k, wanted, slots, deadline, max_memory)
     with ending_in_order(attempt.result):
         attempt.run(progress)
     attempt.result.seconds = time.monotonic() - attempt.began
@@ -102,16 +99,15 @@ def induct(
 class _Attempt:
     """One attempt at induction."""
 
-    def __init__(
-        self, protocol: Protocol, k: int, assumed: list[ir.Property], wanted: tuple[str, ...] | None, slots: int, deadline: float | None, max_memory: int
-    ) -> None:
+    def __init__(self, protocol: Protocol, k: int, wanted: tuple[str, ...] | None, slots: int, deadline: float | None, max_memory: int) -> None:
         self.protocol, self.k, self.wanted = protocol, k, wanted
+        assumed = protocol.ir.safety_properties
         self.goals = [p for p in assumed if wanted is None or p.name in wanted]
         self.deadline, self.max_memory, self.began = deadline, max_memory, time.monotonic()
         self.unrolling = InductionSteps(protocol, k, assumed, slots)
         self.solver = Solver(self.unrolling.encoder.circuit, deadline)
         untested = tuple(p.name for p in assumed if p.kind == "invariant" and p not in self.goals)
-        self.result = InductionResult(origin=Origin.of(protocol), k=k, slots=slots, bounded=tuple(self.unrolling.arbitrary.bounded), untested=untested)
+        self.result = InductionResult(origin=Origin.of(protocol), k=k, slots=slots, bounded=self.unrolling.arbitrary.bounded, untested=untested)
 
     @property
     def left(self) -> float | None:
@@ -120,14 +116,13 @@ class _Attempt:
 
     def run(self, progress: Callable[[str, str], None]) -> None:
         """Check the base case, then the step for each goal."""
-        names = tuple(p.name for p in self.goals if p in self.protocol.ir.properties)
+        names = tuple(p.name for p in self.goals)
         base = bmc(self.protocol, self.k - 1, properties=names, timeout=self.left)
         if base.verdict != "holds":
             self.result.stopped = base.stopped
             self._violated(base)
             return
-        for condition in self.unrolling.conditions:
-            self.solver.require(condition)
+        self.solver.require(*self.unrolling.conditions)
         first: tuple[str, Answer] | None = None
         for name, failing in self._failing():
             began = time.monotonic()

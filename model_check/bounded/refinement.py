@@ -6,12 +6,10 @@ solver has nothing to choose.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-
 from model_check.bounded.circuit import FALSE, TRUE, Literal
 from model_check.bounded.expressions import Evaluator
 from model_check.bounded.steps import Encoder, Executor
-from model_check.bounded.values import Value, Variables
+from model_check.bounded.values import Variables
 from spec.language import Protocol, ir
 
 
@@ -30,8 +28,11 @@ class Abstraction:
         (old, missing), (new, missing_after) = self._image(before), self._image(after)
         allowed = [self.encoder.same(old, new)]
         for action in self.encoder.protocol.ir.actions:
-            for executor, arguments in self._choices(action.parameters, Executor(self.encoder.algebra, old)):
-                taken, end = self.encoder.run(executor, action, TRUE, arguments)
+            chosen = Evaluator(self.encoder.algebra, old)
+            for _ in chosen.over(action.parameters):
+                executor = Executor(self.encoder.algebra, old)
+                executor.path = chosen.path
+                taken, end = self.encoder.run(executor, action, TRUE, [chosen.names[p.name] for p in action.parameters])
                 if taken.enabled != FALSE:
                     allowed.append(self.encoder.circuit.both(taken.enabled, self.encoder.same(end, new)))
         return self.encoder.circuit.all_of((*(-x for x in allowed), *(-x for x in (*missing, *missing_after))))
@@ -41,14 +42,3 @@ class Abstraction:
         evaluator = Evaluator(self.concrete.algebra, state)
         image = {name: evaluator.value(expr) for name, expr in self.mapping.assignments}
         return image, [*evaluator.notes.undefined, *evaluator.notes.leaves]
-
-    def _choices(self, parameters: Sequence[ir.Binder], chosen: Executor) -> Iterator[tuple[Executor, list[Value]]]:
-        """Each combination of arguments, with an executor on the path on which the arguments belong to their domains."""
-        if not parameters:
-            yield chosen, list(chosen.names.values())
-            return
-        first, *rest = parameters
-        for belongs, value in chosen.domain(first.domain):
-            executor = Executor(chosen.algebra, chosen.now)
-            executor.names, executor.path = {**chosen.names, first.name: value}, (*chosen.path, belongs)
-            yield from self._choices(rest, executor)

@@ -13,7 +13,7 @@ from model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Literal
 from model_check.bounded.expressions import Evaluator
 from model_check.bounded.values import MASK_LIMIT, Algebra, Domains, Element, Slots, Table, Value, Variables
 from spec.language import Protocol, Step, ir
-from spec.language.types import SetType, Type
+from spec.language.types import Type
 
 
 class Executor(Evaluator):
@@ -72,24 +72,16 @@ class Executor(Evaluator):
         new = self.value(s.value)
         self.change(s.variable, self._keys(s.keys), lambda _: new)
 
-    def _Insert(self, s: ir.Insert) -> None:
+    def _Insert(self, s: ir.Insert | ir.Remove) -> None:
         # CPython looks up the set before it computes the element.
-        keys, of = self._keys(s.keys), self._member_type(s.variable)
-        element = self.value(s.element)
-        self.change(s.variable, keys, lambda held: self.algebra.insert(of, held, element))
+        keys, element = self._keys(s.keys), self.value(s.element)
+        combine = self.algebra.union if isinstance(s, ir.Insert) else self.algebra.difference
+        self.change(s.variable, keys, lambda held: combine(held, self.algebra.collect(s.element.type, [(TRUE, element)])))
 
-    def _Remove(self, s: ir.Remove) -> None:
-        keys, of = self._keys(s.keys), self._member_type(s.variable)
-        removed = self.algebra.collect(of, [(TRUE, self.value(s.element))])
-        self.change(s.variable, keys, lambda held: self.algebra.difference(held, removed))
+    _Remove = _Insert
 
     def _keys(self, keys: tuple[ir.Expr, ...]) -> list[Element]:
-        return [self._element(k) for k in keys]
-
-    def _member_type(self, variable: str) -> Type:
-        type_ = self.domains.protocol.ir.variable(variable).value_type
-        assert isinstance(type_, SetType)
-        return type_.of
+        return [self.value_as(Element, k) for k in keys]
 
     def change(self, variable: str, keys: list[Element], new: Callable[[Value], Value]) -> None:
         """Change a variable, or the entry with these keys. `new` computes the new value from the old one. In init, there is no old value."""
@@ -205,9 +197,8 @@ class Encoder:
 
     def step(self, now: Variables) -> Move:
         """One step from a state, by any action with any arguments."""
-        valid: list[Literal] = []
-        taken, conditions = self.one_of(len(self.protocol.ir.actions))
-        valid += [*conditions, self.circuit.any_of(taken)]
+        taken, valid = self.one_of(len(self.protocol.ir.actions))
+        valid.append(self.circuit.any_of(taken))
         pool: dict[tuple[object, int], Choice] = {}
         actions: list[Taken] = []
         states: list[Variables] = []

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 
 from model_check.behaviour.evaluation import guarded, leads
 from model_check.behaviour.verdict import EngineError
-from model_check.bounded.circuit import Answer, Literal
+from model_check.bounded.circuit import FALSE, Answer, Literal
 from model_check.bounded.steps import Encoder, Move
 from model_check.bounded.values import Variables
 from spec.language import Protocol, State, Step, ir
@@ -25,6 +25,11 @@ class Unrolling:
         self.moves.append(move)
         self.states.append(move.after)
         return move
+
+    @property
+    def undefined(self) -> Literal:
+        """The condition that the last step evaluates an expression without a value."""
+        return self.moves[-1].undefined if self.moves else FALSE
 
     # A property of steps reads the last two states: `states[-1 - on_step:]`.
     def value(self, prop: ir.Property) -> tuple[Literal, Literal]:

@@ -11,7 +11,9 @@ fills at most as many slots as it has insertions. So if the first state is given
 
 from __future__ import annotations
 
+import functools
 import itertools
+import math
 import operator
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
@@ -22,6 +24,7 @@ from spec.language import Map, Protocol, Seq, State, Window
 from spec.language.types import (
     BoolType,
     EnumType,
+    IntType,
     MapType,
     OptionType,
     RecordType,
@@ -34,7 +37,7 @@ from spec.language.types import (
     number_of_elements,
     number_of_keys,
 )
-from spec.language.values import elements, sort_key
+from spec.language.values import sort_key
 
 MASK_LIMIT = 128
 """By default, a set with at most this many possible members has a literal for each."""
@@ -118,8 +121,10 @@ class Domains:
     def __init__(self, protocol: Protocol, mask_limit: int = MASK_LIMIT) -> None:
         self.protocol, self.mask_limit = protocol, mask_limit
         self._sizes = protocol.context.sizes
-        self._members: dict[Type, list[Any]] = {}
-        self._constants: dict[tuple[Type, int], Value] = {}
+        self.values: Callable[[Type], list[Any]] = functools.cache(lambda type_: list(self._enumerate(type_)))
+        """All values of a type in order, as CPython has them. Only for types with few values."""
+        self.member: Callable[[Type, int], Value] = functools.cache(lambda of, number: self.constant(of, self.values(of)[number]))
+        """The constant member with a number in its type's domain."""
 
     def size(self, type_: Type) -> int:
         """Number of elements of a sort, an enumeration or bool."""
@@ -132,15 +137,10 @@ class Domains:
     def count(self, type_: Type) -> int:
         """Number of values of a type."""
         match type_:
-            case SortType() | EnumType() | BoolType():
-                return self.size(type_)
             case OptionType(of=of):
                 return 1 + self.count(of)
             case RecordType(fields=fields):
-                total = 1
-                for _, t in fields:
-                    total *= self.count(t)
-                return total
+                return math.prod(self.count(t) for _, t in fields)
             case MapType(value=of):
                 return int(self.count(of) ** number_of_keys(type_, self._sizes))
             case SetType(of=of):
@@ -151,23 +151,10 @@ class Domains:
                 capacity = self.capacity(type_)
                 return sum((capacity + 1 - length) * self.count(of) ** length for length in range(capacity + 1))
             case _:
-                raise AssertionError(type_)
-
-    def values(self, type_: Type) -> list[Any]:
-        """All values of a type in order, as CPython has them. Only for types with few values."""
-        found = self._members.get(type_)
-        if found is None:
-            found = self._members[type_] = list(self._enumerate(type_))
-        return found
+                return self.size(type_)
 
     def _enumerate(self, type_: Type) -> Iterator[Any]:
         match type_:
-            case SortType(cls=cls):
-                yield from elements(cls, self._sizes[cls])
-            case EnumType(cls=cls):
-                yield from cls
-            case BoolType():
-                yield from (False, True)
             case OptionType(of=of):
                 yield from (None, *self.values(of))
             case RecordType(cls=cls, fields=fields):
@@ -187,7 +174,7 @@ class Domains:
                     for length in range(capacity + 1 - before):
                         yield from (kind(index.cls, before, entries) for entries in itertools.product(self.values(of), repeat=length))
             case _:
-                raise AssertionError(type_)
+                yield from elements_of(type_, self._sizes)
 
     def small(self, of: Type) -> bool:
         """Whether a set of this member type has a literal for each possible member."""
@@ -197,22 +184,19 @@ class Domains:
         """The keys of a map type as numbers, in order."""
         return list(itertools.product(*(range(self.size(k)) for k in type_.keys)))
 
-    def member(self, of: Type, number: int) -> Value:
-        """The constant member with a number in its type's domain."""
-        found = self._constants.get((of, number))
-        if found is None:
-            found = self._constants[of, number] = self.constant(of, self.values(of)[number])
-        return found
-
     def constant(self, type_: Type, value: Any) -> Value:
-        """The circuit of a CPython value."""
+        """The circuit of a CPython value. Its number may stand for an element."""
         match type_:
             case BoolType():
                 return Truth(TRUE if value else FALSE)
             case SortType() | EnumType():
                 return self.element(type_, int(sort_key(value)))
+            case IntType():
+                return Number(((value, TRUE),))
+            case _ if value is None:
+                return Optional(FALSE, None)
             case OptionType(of=of):
-                return Optional(FALSE, None) if value is None else Optional(TRUE, self.constant(of, value))
+                return Optional(TRUE, self.constant(of, value))
             case RecordType(fields=fields):
                 return Record(tuple(self.constant(t, getattr(value, name)) for name, t in fields))
             case SetType(of=of) if self.small(of):
@@ -467,11 +451,8 @@ class Algebra:
         given = [(there, v) for there, v in members if there != FALSE]
         if not self.domains.small(of):
             return Slots(tuple(given))
-        bits: dict[int, list[Literal]] = {}
-        for there, value in given:
-            for number, match in self._numbers(of, value):
-                bits.setdefault(number, []).append(self.circuit.both(there, match))
-        return self.mask(of, {i: self.circuit.any_of(x) for i, x in bits.items()})
+        numbers = self.gather((number, self.circuit.both(there, match)) for there, value in given for number, match in self._numbers(of, value))
+        return Mask(of, numbers.cases)
 
     def _numbers(self, of: Type, value: Value) -> Iterator[tuple[int, Literal]]:
         """The possible numbers of a value in its type's domain. Each has the condition that the value has this number."""
@@ -483,12 +464,6 @@ class Algebra:
     def contains(self, value: Value, element: Value) -> Literal:
         """Whether an element is in a set."""
         return self.circuit.any_of(self.circuit.both(there, self.equal(member, element)) for there, member in self.members(value))
-
-    def insert(self, of: Type, value: Value, element: Value) -> Value:
-        """A set with one more element."""
-        if isinstance(value, Slots):
-            return Slots((*value.members, (TRUE, element)))
-        return self.union(value, self.collect(of, [(TRUE, element)]))
 
     def union(self, a: Value, b: Value) -> Value:
         """Union."""

@@ -5,8 +5,8 @@ from __future__ import annotations
 import z3
 
 from model_check.prove.environment import Ground, Naming
-from model_check.prove.sorts import Universe, exists, fold_and, fold_not, fold_or, forall, is_interned, le, lt, same
-from model_check.prove.values import FALSE, TRUE, Entries, Members, Optional, Record, Related, Scalar, Shape, Value, rebuild, related, shapes
+from model_check.prove.sorts import FALSE, TRUE, Universe, exists, fold_and, fold_not, fold_or, forall, is_interned, same, signed
+from model_check.prove.values import Entries, Members, Optional, Record, Related, Scalar, Shape, Value, rebuild, related, shapes
 from spec.language.types import BoolType, EnumType, Type
 
 
@@ -53,10 +53,7 @@ class Comparisons:
 
     def matches(self, value: Value, shape: Shape, columns: tuple[z3.ExprRef, ...]) -> z3.BoolRef:
         """Whether a value has this shape and these columns. Introduces no names."""
-        other: Value = (
-            Scalar(value.type, columns[0]) if isinstance(value, Scalar) and is_interned(value.type) else rebuild(self.universe, value.type, shape, columns)
-        )
-        return self._same(value, other, None)
+        return self._same(value, rebuild(self.universe, value.type, shape, columns), None)
 
     def _same(self, a: Value, b: Value, naming: Naming | None) -> z3.BoolRef:
         """Equality as an exact formula."""
@@ -108,7 +105,7 @@ class Comparisons:
             case Related(), Scalar():
                 if naming.ground is not None:
                     naming.term(a)
-                return a.holds(b.term) if truth else fold_not(a.holds(b.term))
+                return signed(truth, a.holds(b.term))
             case Optional(), Optional():
                 both = fold_and([fold_not(a.none), fold_not(b.none)])
                 inner = FALSE if z3.is_false(both) else self._equal(a.value, b.value, truth, naming)
@@ -121,18 +118,16 @@ class Comparisons:
             case Entries(), Entries():
                 return self._equal_entries(a, b, truth, naming)
             case _:
-                formula = self._same(a, b, naming)
-                return formula if truth else fold_not(formula)
+                return signed(truth, self._same(a, b, naming))
 
     def _equal_entries(self, a: Entries, b: Entries, truth: bool, naming: Naming) -> z3.BoolRef:
         """Equality of sequences: the same positions, and equal entries at each."""
         ends = fold_and([same(a.after, b.after), same(a.last, b.last)])
         i = self.universe.fresh(a.last.sort(), "i")
-        within = fold_and([lt(a.after, i), le(i, a.last)])
+        within = a.has(i)
+        own = Naming(self.universe, None)
         if truth:
-            own = Naming(self.universe, None)
             return fold_and([ends, forall([i], own.close(fold_or([fold_not(within), self._equal(a.at(i), b.at(i), True, own)])))])
         if naming.ground is not None:
             return fold_or([fold_not(ends), fold_and([within, self._equal(a.at(i), b.at(i), False, naming)])])
-        own = Naming(self.universe, None)
         return fold_or([fold_not(ends), exists([i], fold_and([within, own.close(self._equal(a.at(i), b.at(i), False, own))]))])

@@ -15,9 +15,9 @@ import z3
 
 from model_check.prove.environment import Frame, Ground, Later, Naming, State
 from model_check.prove.formulas import Formulas
-from model_check.prove.sorts import fold_and, fold_not, fold_or, le, lt, same
+from model_check.prove.sorts import FALSE, fold_and, fold_not, fold_or, le, lt, same
 from model_check.prove.steps import Path, Steps
-from model_check.prove.values import FALSE, Entries, Optional, Scalar, Value
+from model_check.prove.values import Entries, Optional, Scalar, Value
 from spec.language import ir
 from spec.language.types import SortType
 
@@ -39,24 +39,16 @@ class Definedness:
             case ir.Junction(operator=operator, operands=operands):
                 return self._in_turn(operands, frame, ground, operator == "and")
             case ir.Conditional(condition=condition, then=then, otherwise=otherwise):
-                holds = self.formulas.holds
-                return fold_or(
-                    [
-                        self.undefined(condition, frame, ground),
-                        fold_and([holds(condition, frame, True, ground), self.undefined(then, frame, ground)]),
-                        fold_and([holds(condition, frame, False, ground), self.undefined(otherwise, frame, ground)]),
-                    ]
-                )
-            case ir.Quantifier(binders=binders, body=body):
-                return self._over(binders, frame, ground, lambda inner: self.undefined(body, inner, ground))
-            case ir.SetComprehension(binders=binders, element=element):
-                return self._over(binders, frame, ground, lambda inner: self.undefined(element, inner, ground))
-            case ir.MapComprehension(binders=binders, value=value):
-                return self._over(binders, frame, ground, lambda inner: self.undefined(value, inner, ground))
+                parts = [self.undefined(condition, frame, ground)]
+                for truth, branch in ((True, then), (False, otherwise)):
+                    parts.append(fold_and([self.formulas.holds(condition, frame, truth, ground), self.undefined(branch, frame, ground)]))
+                return fold_or(parts)
+            case ir.Quantifier(body=body) | ir.SetComprehension(element=body) | ir.MapComprehension(value=body):
+                return self._over(expr.binders, frame, ground, lambda inner: self.undefined(body, inner, ground))
             case ir.First(binder=binder):
                 return self._over((binder,), frame, ground, lambda _: FALSE)
             case ir.Call(helper=helper, arguments=arguments, primed=primed):
-                inner = self.formulas.called(helper, arguments, primed, frame)
+                inner = frame.enter(helper, arguments, primed)
                 return fold_or([*(self.undefined(a, frame, ground) for a in arguments), self.undefined(helper.body, inner, ground)])
             case ir.LetIn(name=name, value=value, body=body):
                 return fold_or([self.undefined(value, frame, ground), self.undefined(body, frame.bind(name, Later(value, frame)), ground)])
@@ -94,18 +86,14 @@ class Definedness:
             return formulas.term(part, frame, naming)
 
         def entries(part: ir.Expr) -> Entries:
-            found = formulas.value(part, frame, naming)
-            assert isinstance(found, Entries)
-            return found
+            return formulas.value_as(Entries, part, frame, naming)
 
         match expr:
             case ir.At(sequence=sequence, position=position):
                 held, i = entries(sequence), term(position)
-                return fold_not(fold_and([lt(held.after, i), le(i, held.last)]))
+                return fold_not(held.has(i))
             case ir.Unwrap(option=option):
-                found = formulas.value(option, frame, naming)
-                assert isinstance(found, Optional)
-                return found.none
+                return formulas.value_as(Optional, option, frame, naming).none
             case ir.Neighbour(of=of, by=by, type=SortType() as sort) if by < 0:
                 return same(term(of), self.universe.zero(sort))
             case ir.Slice(sequence=sequence, after=after, last=last):
@@ -164,7 +152,6 @@ class WatchedSteps(Steps):
                     for truth, block in ((True, then), (False, otherwise)):
                         parts.append(fold_and([self.formulas.holds(condition, frame, truth, ground), self._within(block, frame, ground)]))
                 case ir.Perform(procedure=procedure, arguments=arguments):
-                    names: dict[str, Value | Later] = {p: Later(a, frame) for (p, _), a in zip(procedure.parameters, arguments, strict=True)}
-                    parts.append(self._within(procedure.body, replace(frame, names=names), ground))
+                    parts.append(self._within(procedure.body, frame.enter(procedure, arguments), ground))
             frame = replace(frame, state=self._merged((statement,), frame, ground))
         return fold_or(parts)

@@ -36,6 +36,29 @@ class Frame:
         """A copy of the frame with one more name."""
         return replace(self, names={**self.names, name: value})
 
+    def store(self, update: State) -> Frame:
+        """A copy of the frame with the new values of some variables."""
+        return replace(self, state={**self.state, **update})
+
+    def enter(self, called: ir.Helper | ir.Procedure, arguments: tuple[ir.Expr, ...], primed: bool = False) -> Frame:
+        """The frame for the body of a helper or a procedure."""
+        names = {p: Later(a, self) for (p, _), a in zip(called.parameters, arguments, strict=True)}
+        if primed:
+            assert self.after is not None
+            return Frame(names, self.after)
+        return replace(self, names=names)
+
+    def unfold(self, expr: ir.Expr) -> tuple[ir.Expr, Frame]:
+        """The expression that a call or a local name stands for, with its frame. Any other expression stands for itself."""
+        match expr:
+            case ir.Call(helper=helper, arguments=arguments, primed=primed):
+                return self.enter(helper, arguments, primed).unfold(helper.body)
+            case ir.LetIn(name=name, value=value, body=body):
+                return self.bind(name, Later(value, self)).unfold(body)
+            case ir.Name(name=name) if isinstance(later := self.names[name], Later):
+                return later.frame.unfold(later.expr)
+        return expr, self
+
 
 @dataclass
 class Ground:

@@ -15,7 +15,6 @@ from typing import Any
 from model_check.behaviour import itf
 from model_check.behaviour.evaluation import guarded
 from model_check.behaviour.verdict import EngineError
-from model_check.bounded.circuit import Literal, Solver
 from model_check.bounded.counterexample import DEFINED as EVERYTHING_DEFINED
 from model_check.bounded.counterexample import Counterexample, InductionSteps, explain_failure
 from model_check.bounded.refinement import Abstraction
@@ -98,22 +97,21 @@ class _Steps:
     """One step of a cluster from any state that satisfies all lemmas."""
 
     def __init__(self, cluster: Protocol) -> None:
-        properties = [p for p in cluster.ir.properties if p.kind in ("invariant", "action_property")]
+        properties = cluster.ir.safety_properties
         self.unrolling = InductionSteps(cluster, 1, properties, SLOTS)
         # Build all goals at once. The numbers of the gates, and so the counterexample, must not depend on the order of queries.
         self.failing = {p.name: self.unrolling.failing(p) for p in properties}
         self.failing[DEFINED] = self.unrolling.meets_no_value([p for p in properties if p.on_step])
-        (move,) = self.unrolling.moves
         for mapping in cluster.ir.refinements:
             abstraction = Abstraction(self.unrolling.encoder, RefinementMapping(cluster, mapping.name).abstract, mapping)
             unmatched = abstraction.unmatched(*self.unrolling.states)
-            self.failing[mapping.name] = self.unrolling.encoder.circuit.both(-move.undefined, unmatched)
+            self.failing[mapping.name] = self.unrolling.encoder.circuit.both(-self.unrolling.undefined, unmatched)
 
     def find(self, obligation: Obligation, ends: float) -> Counterexample | None:
         """Find a step of the obligation's action that violates its lemma."""
         taken = next(t.literal for t in self.unrolling.moves[0].actions if t.action.name == obligation.action)
         failing = self.unrolling.encoder.circuit.both(taken, self.failing[obligation.lemma])
-        return _solved(self.unrolling, EVERYTHING_DEFINED if obligation.lemma == DEFINED else obligation.lemma, failing, ends)
+        return self.unrolling.find(EVERYTHING_DEFINED if obligation.lemma == DEFINED else obligation.lemma, failing, ends)
 
 
 def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counterexample | None:
@@ -125,20 +123,12 @@ def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counte
     if goal is not None:
         later = cluster.theorems[cluster.theorems.index(goal.name) :]
         unrolling = InductionSteps(cluster, 0, [p for p in invariants if p.name not in later], SLOTS)
-        return _solved(unrolling, goal.name, unrolling.failing(goal), ends)
+        return unrolling.find(goal.name, unrolling.failing(goal), ends)
     unrolling = InductionSteps(cluster, 0, (), SLOTS)
     for prop in invariants:
         holds, defined = unrolling.value(prop)
         unrolling.conditions.append(unrolling.encoder.circuit.any_of((holds, -defined)))
-    return _solved(unrolling, EVERYTHING_DEFINED, unrolling.meets_no_value(invariants), ends)
-
-
-def _solved(unrolling: InductionSteps, goal: str, failing: Literal, ends: float) -> Counterexample | None:
-    solver = Solver(unrolling.encoder.circuit, ends)
-    for condition in unrolling.conditions:
-        solver.require(condition)
-    answer = solver.check(failing)
-    return unrolling.counterexample(goal, unrolling.smaller(solver, failing, answer)) if answer.verdict == "sat" else None
+    return unrolling.find(EVERYTHING_DEFINED, unrolling.meets_no_value(invariants), ends)
 
 
 def _initial(cluster: Protocol, name: str) -> Counterexample | None:

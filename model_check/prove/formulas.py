@@ -8,16 +8,14 @@ needless alternations of quantifiers.
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NoReturn
+from typing import NoReturn, TypeVar
 
 import z3
 
 from model_check.prove.comparisons import Comparisons
 from model_check.prove.environment import Frame, Ground, Later, Naming
-from model_check.prove.sorts import Universe, exists, fold_and, fold_if, fold_not, fold_or, forall, is_interned, le, lt, same
+from model_check.prove.sorts import FALSE, Universe, exists, fold_and, fold_if, fold_not, fold_or, forall, is_interned, le, lt, same, signed
 from model_check.prove.values import (
-    FALSE,
-    TRUE,
     Entries,
     Members,
     Optional,
@@ -35,6 +33,10 @@ from model_check.prove.values import (
 from spec.language import SpecError, ir
 from spec.language.types import BOOL, EnumType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
 
+V = TypeVar("V", bound=Value)
+Case = tuple[tuple[z3.ExprRef, ...], Callable[[bool, Ground | None], z3.BoolRef], Value]
+"""One case of a domain: its variables, the condition that they lie in the domain, and the value."""
+
 
 class Formulas(Comparisons):
     """The expressions of one protocol as formulas. Some of its rules may be removed."""
@@ -45,13 +47,13 @@ class Formulas(Comparisons):
 
     def refuse(self, expr: ir.Expr | ir.Statement, what: str) -> NoReturn:
         """Raise SpecError: the unbounded encoding does not support this."""
-        place = expr.place
-        raise SpecError(f"{what} has no unbounded form; see docs/prove-a-spec.md for what has one", place.file, place.line, place.column)
+        raise expr.place.error(f"{what} has no unbounded form; see docs/prove-a-spec.md for what has one")
 
     # --- Truth
 
     def holds(self, expr: ir.Expr, frame: Frame, truth: bool, ground: Ground | None) -> z3.BoolRef:
         """A formula to assert: the expression is true, or it is false."""
+        expr, frame = frame.unfold(expr)
         match expr:
             case ir.Not(operand=operand):
                 return self.holds(operand, frame, not truth, ground)
@@ -71,12 +73,6 @@ class Formulas(Comparisons):
                 return self._quantified(binders, frame, universal, ground, lambda inner, g: self.holds(body, inner, truth, g))
             case ir.IsQuorum(members=members, sort=sort):
                 return self._quorum(members, sort, frame, truth, ground)
-            case ir.Call(helper=helper, arguments=arguments, primed=primed):
-                return self.holds(helper.body, self.called(helper, arguments, primed, frame), truth, ground)
-            case ir.LetIn(name=name, value=value, body=body):
-                return self.holds(body, frame.bind(name, Later(value, frame)), truth, ground)
-            case ir.Name(name=name) if isinstance(later := frame.names[name], Later):
-                return self.holds(later.expr, later.frame, truth, ground)
             case ir.Compare(operator="==" | "!=" as operator, left=left, right=right) if left.type != BOOL:
                 naming = Naming(self.universe, ground)
                 a, b = self.value(left, frame, naming), self.value(right, frame, naming)
@@ -86,11 +82,11 @@ class Formulas(Comparisons):
                 return naming.close(self.member(self.value(element, frame, naming), members, frame, truth, ground, naming))
             case _:
                 naming = Naming(self.universe, ground)
-                formula = self.exact(expr, frame, naming)
-                return naming.close(formula if truth else fold_not(formula))
+                return naming.close(signed(truth, self.exact(expr, frame, naming)))
 
     def exact(self, expr: ir.Expr, frame: Frame, naming: Naming) -> z3.BoolRef:
         """A formula that is true exactly if the expression is, for use inside terms."""
+        expr, frame = frame.unfold(expr)
         match expr:
             case ir.Const(value=value):
                 return z3.BoolVal(bool(value))
@@ -102,15 +98,9 @@ class Formulas(Comparisons):
                 parts = [self.exact(o, frame, naming) for o in operands]
                 return fold_and(parts) if operator == "and" else fold_or(parts)
             case ir.IsNone(option=option):
-                found = self.value(option, frame, naming)
-                assert isinstance(found, Optional)
-                return found.none
+                return self.value_as(Optional, option, frame, naming).none
             case ir.Compare(operator="==" | "!=" as operator, left=left, right=right):
-                if left.type == BOOL:
-                    equal = same(self.exact(left, frame, naming), self.exact(right, frame, naming))
-                else:
-                    equal = self._same(self.value(left, frame, naming), self.value(right, frame, naming), naming)
-                return equal if operator == "==" else fold_not(equal)
+                return signed(operator == "==", self._same(self.value(left, frame, naming), self.value(right, frame, naming), naming))
             case ir.Compare(operator=">" | ">="):
                 return self.exact(expr.ascending, frame, naming)
             case ir.Compare(operator=operator, left=left, right=right) if isinstance(left.type, SortType):
@@ -118,20 +108,12 @@ class Formulas(Comparisons):
             case ir.Conditional(condition=condition, then=then, otherwise=otherwise):
                 test = self.exact(condition, frame, naming)
                 return fold_if(test, self.exact(then, frame, naming), self.exact(otherwise, frame, naming))
-            case ir.Call(helper=helper, arguments=arguments, primed=primed):
-                return self.exact(helper.body, self.called(helper, arguments, primed, frame), naming)
-            case ir.LetIn(name=name, value=value, body=body):
-                return self.exact(body, frame.bind(name, Later(value, frame)), naming)
-            case ir.Name(name=name) if isinstance(later := frame.names[name], Later):
-                return self.exact(later.expr, later.frame, naming)
             case ir.Name() | ir.Read() | ir.Field() | ir.At() | ir.Unwrap():
-                found = self.value(expr, frame, naming)
-                assert isinstance(found, Scalar)
-                return found.term
+                return self.value_as(Scalar, expr, frame, naming).term
             case ir.Compare(operator="<=", left=left, right=right) if isinstance(left.type, SetType):
-                return self._subset(self._set(left, frame, naming), self._set(right, frame, naming))
+                return self._subset(self.value_as(Members, left, frame, naming), self.value_as(Members, right, frame, naming))
             case ir.Member(element=element, set=members):
-                return self._has(self._set(members, frame, naming), self.value(element, frame, naming), naming)
+                return self._has(self.value_as(Members, members, frame, naming), self.value(element, frame, naming), naming)
             case ir.Quantifier() | ir.IsQuorum():
                 return self.holds(expr, frame, True, None)
             case ir.IsMajority():
@@ -149,14 +131,6 @@ class Formulas(Comparisons):
             return fold_or([b.above(x), b.holds(x)]) if operator == "<=" else b.above(x)
         x, y = naming.term(a), naming.term(b)
         return le(x, y) if operator == "<=" else lt(x, y)
-
-    def called(self, helper: ir.Helper, arguments: tuple[ir.Expr, ...], primed: bool, frame: Frame) -> Frame:
-        """The frame of a helper's body."""
-        names: dict[str, Value | Later] = {p: Later(a, frame) for (p, _), a in zip(helper.parameters, arguments, strict=True)}
-        if primed:
-            assert frame.after is not None
-            return Frame(names, frame.after)
-        return Frame(names, frame.state, frame.after)
 
     # --- Quantifiers
 
@@ -184,8 +158,8 @@ class Formulas(Comparisons):
                 parts.append(claim if known is not None else exists(variables, claim))
         return fold_and(parts) if universal else fold_or(parts)
 
-    def range(self, domain: ir.Domain, type_: Type, frame: Frame) -> list[tuple[tuple[z3.ExprRef, ...], Callable[[bool, Ground | None], z3.BoolRef], Value]]:
-        """The cases for a name's domain. Each case has its variables, the condition that they lie in the domain, and the value."""
+    def range(self, domain: ir.Domain, type_: Type, frame: Frame) -> list[Case]:
+        """The cases for a name's domain."""
         universe = self.universe
         match domain:
             case ir.SortDomain(type=SortType() as sort):
@@ -195,16 +169,15 @@ class Formulas(Comparisons):
                 return [((), _always, rebuild(universe, type_, shape, ())) for shape, _ in shapes(type_)]
             case ir.QuorumDomain(sort=sort):
                 q = universe.fresh(universe.quorum_sort(sort), "quorum")
-                return [((q,), _always, self.quorum(sort, q))]
+                return [((q,), _always, Members(SetType(sort), lambda _, columns: universe.in_quorum(sort, q, columns[0])))]
             case ir.IndexDomain(sequence=sequence):
                 assert isinstance(type_, SortType)
                 i = universe.fresh(universe.sort(type_), "i")
 
                 def positioned(truth: bool, ground: Ground | None) -> z3.BoolRef:
                     naming = Naming(universe, ground)
-                    found = self._entries(sequence, frame, naming)
-                    formula = fold_and([lt(found.after, i), le(i, found.last)])
-                    return naming.close(formula if truth else fold_not(formula))
+                    found = self.value_as(Entries, sequence, frame, naming)
+                    return naming.close(signed(truth, found.has(i)))
 
                 return [((i,), positioned, Scalar(type_, i))]
             case ir.SetDomain(set=members):
@@ -212,21 +185,15 @@ class Formulas(Comparisons):
             case _:
                 raise SpecError(f"a name that ranges over {type_} has no unbounded form")
 
-    def _from_members(
-        self, members: ir.Expr, type_: Type, shape: Shape, sorts: tuple[Type, ...], frame: Frame
-    ) -> tuple[tuple[z3.ExprRef, ...], Callable[[bool, Ground | None], z3.BoolRef], Value]:
+    def _from_members(self, members: ir.Expr, type_: Type, shape: Shape, sorts: tuple[Type, ...], frame: Frame) -> Case:
         columns = tuple(self.universe.fresh(self.universe.sort(s), str(s).lower()) for s in sorts)
-        value = Scalar(type_, columns[0]) if is_interned(type_) else rebuild(self.universe, type_, shape, columns)
+        value = rebuild(self.universe, type_, shape, columns)
 
         def within(truth: bool, ground: Ground | None) -> z3.BoolRef:
             naming = Naming(self.universe, ground)
             return naming.close(self.member(value, members, frame, truth, ground, naming))
 
         return columns, within, value
-
-    def quorum(self, sort: SortType, q: z3.ExprRef) -> Members:
-        """A quorum as the set of its members."""
-        return Members(SetType(sort), lambda _, columns: self.universe.in_quorum(sort, q, columns[0]))
 
     def _quorum(self, members: ir.Expr, sort: SortType, frame: Frame, truth: bool, ground: Ground | None) -> z3.BoolRef:
         """Some quorum lies within a set. Negated: every quorum has a member outside it."""
@@ -244,11 +211,8 @@ class Formulas(Comparisons):
 
     def member(self, element: Value, members: ir.Expr, frame: Frame, truth: bool, ground: Ground | None, naming: Naming) -> z3.BoolRef:
         """Membership, asserted to be true or false. The caller must close the element's own names."""
+        members, frame = frame.unfold(members)
         match members:
-            case ir.Name(name=name) if isinstance(later := frame.names[name], Later):
-                return self.member(element, later.expr, later.frame, truth, ground, naming)
-            case ir.Call(helper=helper, arguments=arguments, primed=primed):
-                return self.member(element, helper.body, self.called(helper, arguments, primed, frame), truth, ground, naming)
             case ir.SetExpr(elements=elements):
                 tests = [self._equal(element, self.value(e, frame, naming), truth, naming) for e in elements]
                 return fold_or(tests) if truth else fold_and(tests)
@@ -262,10 +226,9 @@ class Formulas(Comparisons):
                 if isinstance(binder.domain, ir.SetDomain):
                     within.append(self.member(element, binder.domain.set, frame, truth, ground, naming))
                 elif isinstance(binder.domain, ir.IndexDomain):
-                    found = self._entries(binder.domain.sequence, frame, naming)
+                    found = self.value_as(Entries, binder.domain.sequence, frame, naming)
                     i = naming.term(element)
-                    formula = fold_and([lt(found.after, i), le(i, found.last)])
-                    within.append(formula if truth else fold_not(formula))
+                    within.append(signed(truth, found.has(i)))
                 return fold_and(within) if truth else fold_or(within)
             case ir.SetComprehension(element=made, binders=binders):
 
@@ -275,19 +238,14 @@ class Formulas(Comparisons):
 
                 return self._quantified(binders, frame, not truth, ground, made_equal)
             case _:
-                formula = self._has(self._set(members, frame, naming), element, naming)
-                return formula if truth else fold_not(formula)
+                return signed(truth, self._has(self.value_as(Members, members, frame, naming), element, naming))
 
     # --- Values
 
-    def _set(self, expr: ir.Expr, frame: Frame, naming: Naming) -> Members:
+    def value_as(self, kind: type[V], expr: ir.Expr, frame: Frame, naming: Naming) -> V:
+        """The value of an expression whose type says which kind of value it is."""
         found = self.value(expr, frame, naming)
-        assert isinstance(found, Members)
-        return found
-
-    def _entries(self, expr: ir.Expr, frame: Frame, naming: Naming) -> Entries:
-        found = self.value(expr, frame, naming)
-        assert isinstance(found, Entries)
+        assert isinstance(found, kind)
         return found
 
     def term(self, expr: ir.Expr, frame: Frame, naming: Naming) -> z3.ExprRef:
@@ -296,10 +254,12 @@ class Formulas(Comparisons):
 
     def value(self, expr: ir.Expr, frame: Frame, naming: Naming) -> Value:
         """The value of an expression."""
+        expr, frame = frame.unfold(expr)
         match expr:
             case ir.Name(name=name):
                 found = frame.names[name]
-                return self.value(found.expr, found.frame, naming) if isinstance(found, Later) else found
+                assert not isinstance(found, Later)
+                return found
             case ir.Read(variable=variable, keys=keys, primed=primed):
                 state = frame.after if primed else frame.state
                 assert state is not None
@@ -317,10 +277,6 @@ class Formulas(Comparisons):
                     owner = self.signature.record(owner.type, owner.term)
                 assert isinstance(owner, Record)
                 return owner.fields[name]
-            case ir.Call(helper=helper, arguments=arguments, primed=primed) if expr.type != BOOL:
-                return self.value(helper.body, self.called(helper, arguments, primed, frame), naming)
-            case ir.LetIn(name=name, value=value, body=body) if expr.type != BOOL:
-                return self.value(body, frame.bind(name, Later(value, frame)), naming)
             case ir.Conditional(condition=condition, then=then, otherwise=otherwise) if expr.type != BOOL:
                 test = self.exact(condition, frame, naming)
                 if z3.is_true(test) or z3.is_false(test):
@@ -330,34 +286,32 @@ class Formulas(Comparisons):
                 assert isinstance(expr.type, OptionType)
                 return Optional(expr.type, FALSE, self.value(value, frame, naming))
             case ir.Unwrap(option=option):
-                found = self.value(option, frame, naming)
-                assert isinstance(found, Optional)
-                return found.value
+                return self.value_as(Optional, option, frame, naming).value
             case ir.RecordExpr():
                 return self._record(expr, frame, naming)
-            case ir.EmptySeq() | ir.Append() | ir.Slice() | ir.Splice() | ir.Extend():
+            case ir.Append() | ir.Slice() | ir.Splice() | ir.Extend():
                 return self._sequence(expr, frame, naming)
             case ir.SetExpr() | ir.SetOperation() | ir.SetComprehension():
                 assert isinstance(expr.type, SetType)
                 return self._made_set(expr, expr.type, frame, naming)
-            case _ if expr.type == BOOL:
-                return Scalar(BOOL, self.exact(expr, frame, naming)) if not isinstance(expr, ir.At) else self._element(expr, frame, naming)
+            case _ if expr.type == BOOL and not isinstance(expr, ir.At):
+                return Scalar(BOOL, self.exact(expr, frame, naming))
             case _:
                 return self._element(expr, frame, naming)
 
     def _element(self, expr: ir.Expr, frame: Frame, naming: Naming) -> Value:
         universe = self.universe
         match expr:
-            case ir.Const(type=OptionType() as type_, value=None):
-                return Optional(type_, TRUE, anything(universe, type_.of))
+            case ir.Const(type=OptionType(), value=None) | ir.EmptySeq():
+                return anything(universe, expr.type)
             case ir.Const(type=EnumType() as type_, value=int() as value):
                 return Scalar(type_, universe.member(type_, value))
             case ir.Const(type=SortType() as type_, value=0):
                 return Scalar(type_, universe.zero(type_))
             case ir.At(sequence=sequence, position=position):
-                return self._entries(sequence, frame, naming).at(self.term(position, frame, naming))
+                return self.value_as(Entries, sequence, frame, naming).at(self.term(position, frame, naming))
             case ir.Bound(sequence=sequence, which=which, type=type_):
-                found = self._entries(sequence, frame, naming)
+                found = self.value_as(Entries, sequence, frame, naming)
                 return Scalar(type_, found.last if which == "last" else found.after)
             case ir.Extremum(operator=operator, left=left, right=right, type=type_):
                 a, b = self.term(left, frame, naming), self.term(right, frame, naming)
@@ -375,7 +329,7 @@ class Formulas(Comparisons):
             return Members(type_, lambda shape, columns: fold_or([self.matches(v, shape, columns) for v in made]))
 
         def has(shape: Shape, columns: tuple[z3.ExprRef, ...]) -> z3.BoolRef:
-            element = Scalar(type_.of, columns[0]) if is_interned(type_.of) else rebuild(self.universe, type_.of, shape, columns)
+            element = rebuild(self.universe, type_.of, shape, columns)
             own = Naming(self.universe, None)
             return own.close(self.member(element, expr, frame, True, None, own))
 
@@ -391,40 +345,26 @@ class Formulas(Comparisons):
             self.refuse(expr, f"a {type_} made outside an action")
         made = self.universe.fresh(self.universe.sort(type_), type_.name.lower())
         for name, held in self.signature.record(type_, made).fields.items():
-            naming.ground.facts.append(self._defined_as(held, fields[name], naming))
+            naming.ground.facts.append(self._equal(held, fields[name], True, naming))
         return Scalar(type_, made)
 
-    def _defined_as(self, held: Value, given: Value, naming: Naming) -> z3.BoolRef:
-        """The formula that a field of a new interned record has a value."""
-        if isinstance(held, Entries) and isinstance(given, Entries):
-            i = self.universe.fresh(held.last.sort(), "i")
-            within = fold_and([lt(held.after, i), le(i, held.last)])
-            own = Naming(self.universe, None)
-            entries = own.close(fold_or([fold_not(within), self._equal(held.at(i), given.at(i), True, own)]))
-            return fold_and([same(held.after, given.after), same(held.last, given.last), forall([i], entries)])
-        return self._equal(held, given, True, naming)
-
     def _sequence(self, expr: ir.Expr, frame: Frame, naming: Naming) -> Entries:
-        universe = self.universe
         type_ = expr.type
         assert isinstance(type_, (SeqType, WindowType))
         match expr:
-            case ir.EmptySeq():
-                zero = universe.zero(type_.index)
-                return Entries(type_, zero, zero, lambda _: anything(universe, type_.of))
             case ir.Append(sequence=sequence, entry=entry):
-                old, added = self._entries(sequence, frame, naming), self.value(entry, frame, naming)
+                old, added = self.value_as(Entries, sequence, frame, naming), self.value(entry, frame, naming)
                 last = naming.after(old.last)
                 return Entries(type_, old.after, last, lambda i: choose(same(i, last), added, old.at(i)))
             case ir.Slice(sequence=sequence, after=after, last=last_expr):
-                old = self._entries(sequence, frame, naming)
+                old = self.value_as(Entries, sequence, frame, naming)
                 return Entries(type_, self.term(after, frame, naming), self.term(last_expr, frame, naming), old.at)
             case ir.Splice(sequence=sequence, at=at, window=window):
-                old, new = self._entries(sequence, frame, naming), self._entries(window, frame, naming)
+                old, new = self.value_as(Entries, sequence, frame, naming), self.value_as(Entries, window, frame, naming)
                 cut = self.term(at, frame, naming)
                 return Entries(type_, old.after, new.last, lambda i: choose(lt(i, cut), old.at(i), new.at(i)))
             case ir.Extend(sequence=sequence, window=window):
-                old, new = self._entries(sequence, frame, naming), self._entries(window, frame, naming)
+                old, new = self.value_as(Entries, sequence, frame, naming), self.value_as(Entries, window, frame, naming)
                 last = fold_if(le(old.last, new.last), new.last, old.last)
                 return Entries(type_, old.after, last, lambda i: choose(le(i, old.last), old.at(i), new.at(i)))
         raise AssertionError(expr)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 import networkx as nx
 
@@ -15,11 +15,7 @@ from model_check.prove.obligations import Obligation
 from model_check.prove.picture import draw
 from spec.language import IonianError, Protocol
 
-if TYPE_CHECKING:
-    Graph: TypeAlias = nx.DiGraph[str]
-else:
-    Graph: TypeAlias = nx.DiGraph
-
+Graph: TypeAlias = "nx.DiGraph[str]"
 Supports: TypeAlias = Mapping[Obligation, Sequence[Sequence[str]]]
 """For each obligation, the lemmas that each of its paths uses."""
 
@@ -34,9 +30,8 @@ def proof_graph(protocol: type[Protocol], supports: Supports) -> Graph:
     state). If a lemma is needed for its own preservation, it has no edge to itself.
     """
     graph: Graph = nx.DiGraph(name=protocol.__name__)
-    for prop in protocol.ir.properties:
-        if prop.kind in ("invariant", "action_property"):
-            graph.add_node(prop.name, topic=prop.topic or OWN, doc=prop.doc.partition("\n")[0])
+    for prop in protocol.ir.safety_properties:
+        graph.add_node(prop.name, topic=prop.topic or OWN, doc=prop.doc.partition("\n")[0])
     for mapping in protocol.ir.refinements:
         graph.add_node(mapping.name, topic=OWN, doc=mapping.doc.partition("\n")[0])
     if any(obligation.lemma == DEFINED for obligation in supports):

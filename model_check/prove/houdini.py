@@ -23,7 +23,7 @@ from model_check.prove.finite_models import SmallStep
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation, Query, obligations_of
 from model_check.prove.prover import Discharge, Limits, Prover, Support
 from model_check.prove.templates import Template, templates
-from spec.language import Protocol, Scope, SpecError, State, ir
+from spec.language import Protocol, Scope, State, ir
 from spec.language.types import EnumType, RecordType, SortType, closure
 
 _modules = itertools.count()
@@ -68,7 +68,7 @@ def suggest(protocol: type[Protocol], candidates: type[Protocol] | None = None, 
     Raises SpecError if `candidates` does not extend the protocol, or if a candidate has no value in a state.
     """
     limits = limits or Limits(timeout=30.0)
-    wanted = {p.name for p in protocol.ir.properties if p.kind in ("invariant", "action_property")}
+    wanted = {p.name for p in protocol.ir.safety_properties}
     extended, generated = with_templates(_extension(protocol, candidates))
     before = Prover(protocol, frozenset(), replace(limits, timeout=limits.timeout / _TEMPLATE_SPEEDUP))
     still_open = [o for o in obligations_of(protocol) if o.lemma in wanted and not before.discharge(o).discharged]
@@ -106,9 +106,8 @@ def _extension(protocol: type[Protocol], candidates: type[Protocol] | None) -> t
         known = {n.name for n in others}
         lacking = [n.name for n in names if n.name not in known]
         if lacking:
-            place = theirs.place
             message = f"{theirs.name} has no {kind} `{lacking[0]}`; write the candidates as lemmas of a class derived from {own.name}"
-            raise SpecError(message, place.file, place.line, place.column)
+            raise theirs.place.error(message)
     return candidates
 
 
@@ -184,7 +183,6 @@ class _Houdini(Prover):
 
     def __init__(self, protocol: type[Protocol], names: set[str], generated: frozenset[str], limits: Limits) -> None:
         super().__init__(protocol, frozenset(), limits)
-        self.obligations = obligations_of(protocol)
         self.alive, self.generated = set(names), generated
         self._limits = limits, replace(limits, timeout=limits.timeout / _TEMPLATE_SPEEDUP)
         self.discharged: dict[Obligation, Discharge] = {}
@@ -210,7 +208,7 @@ class _Houdini(Prover):
 
     def run(self) -> None:
         """Find the largest inductive subset. An undecided candidate counts as not preserved."""
-        waiting = deque(o for o in self.obligations if o.lemma in self.alive)
+        waiting = deque(o for o in self.encoding.obligations if o.lemma in self.alive)
         while waiting:
             obligation = waiting.popleft()
             if obligation.lemma not in self.alive:

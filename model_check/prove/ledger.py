@@ -14,7 +14,7 @@ from typing import Any
 import z3
 
 from model_check.prove.obligations import Obligation
-from model_check.prove.prover import Discharge, Hint
+from model_check.prove.prover import Discharge
 from spec.language import IonianError, Protocol
 
 
@@ -28,7 +28,7 @@ def ledger_of(protocol: type[Protocol]) -> Path:
     return Path(inspect.getfile(protocol)).with_suffix(".ledger.json")
 
 
-def read_ledger(protocol: type[Protocol]) -> dict[Obligation, Hint]:
+def read_ledger(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
     """Read the hints of a proof's ledger; empty if this protocol has none. Raises IonianError if the file is damaged."""
     path = ledger_of(protocol)
     if not path.is_file():
@@ -36,14 +36,13 @@ def read_ledger(protocol: type[Protocol]) -> dict[Obligation, Hint]:
     try:
         found = json.loads(path.read_text(encoding="utf-8"))
         entries = found["obligations"] if found["protocol"] == protocol.ir.name else []
-        return dict(_hint(entry) for entry in entries if entry["result"] == "unsat")
+        return {outcome.obligation: outcome for outcome in map(_outcome, entries) if outcome.discharged}
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise IonianError(f"{path} is not a ledger ({type(error).__name__}: {error}); delete it, or write it again with `python -m proofs.ledger`") from None
 
 
-def _hint(entry: Mapping[str, Any]) -> tuple[Obligation, Hint]:
-    obligation = Obligation(entry["action"], entry["lemma"])
-    return obligation, Hint(tuple(tuple(s) for s in entry["support"]), float(entry["seconds"]))
+def _outcome(entry: Mapping[str, Any]) -> Discharge:
+    return Discharge(Obligation(entry["action"], entry["lemma"]), entry["result"], float(entry["seconds"]), tuple(map(tuple, entry["support"])))
 
 
 def entry_of(found: Discharge) -> dict[str, Any]:
@@ -63,11 +62,11 @@ def ledger_text(protocol: type[Protocol], outcomes: Sequence[Discharge], seed: i
     return f'{{"protocol": {json.dumps(protocol.ir.name)}, "obligations": [\n' + ",\n".join(lines) + "\n]}\n"
 
 
-def users_of(lemma: str, hints: Mapping[Obligation, Hint]) -> list[Obligation]:
+def users_of(lemma: str, hints: Mapping[Obligation, Discharge]) -> list[Obligation]:
     """The obligations of other lemmas that use this lemma."""
     return [o for o, hint in hints.items() if o.lemma != lemma and any(lemma in support for support in hint.support)]
 
 
-def redundant(protocol: type[Protocol], hints: Mapping[Obligation, Hint]) -> list[str]:
+def redundant(protocol: type[Protocol], hints: Mapping[Obligation, Discharge]) -> list[str]:
     """The lemmas that no obligation of another lemma uses. The spec's own properties, which have no topic, are not included."""
     return [p.name for p in protocol.ir.of_kind("invariant") if p.topic and not users_of(p.name, hints)]

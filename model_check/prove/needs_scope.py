@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from spec.language import SpecError, ir
+from spec.language import ir
 from spec.language.types import EnumType, MapType, SortType, closure
 
 _COUNTING: dict[type[ir.Expr], str] = {
@@ -28,7 +28,7 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
             _refuse("a map inside another type", variable.place)
         if any(isinstance(key, EnumType) for key in variable.keys):
             _refuse("an enumeration as the key of a map", variable.place)
-    proved = (p.body for p in protocol.properties if p.kind in ("invariant", "action_property"))
+    proved = (p.body for p in protocol.safety_properties)
     mapped = (value for r in protocol.refinements for _, value in r.assignments)
     nodes = ir.walk_all((protocol.init, *protocol.actions, *proved, *mapped))
     for node in nodes:
@@ -42,4 +42,4 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
 
 
 def _refuse(found: str, place: ir.Place) -> None:
-    raise SpecError(f"{found} has no unbounded form; `ionian bmc` and `ionian check` have one, at a scope", place.file, place.line, place.column)
+    raise place.error(f"{found} has no unbounded form; `ionian bmc` and `ionian check` have one, at a scope")

@@ -7,7 +7,7 @@ lemmas before the step, the path, and the negated lemma after it. Then the oblig
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 import z3
@@ -56,8 +56,12 @@ def obligations_of(protocol: type[Protocol]) -> list[Obligation]:
     for action in protocol.ir.actions:
         own = _defined(*action.parameters, *action.body, *(p.body for p in on_steps))
         found += [Obligation(action.name, name) for name in (*lemmas, *(p.name for p in on_steps), *mappings, *own)]
-    stated = (*(p.body for p in protocol.ir.of_kind("invariant")), *(value for r in protocol.ir.refinements for _, value in r.assignments))
-    return found + [Obligation(IMPLICATION, name) for name in (*protocol.theorems, *_defined(*stated))]
+    return found + [Obligation(IMPLICATION, name) for name in (*protocol.theorems, *_defined(*_of_one_state(protocol.ir)))]
+
+
+def _of_one_state(protocol: ir.ProtocolIR) -> list[ir.Expr]:
+    """The expressions of invariants and refinement mappings."""
+    return [p.body for p in protocol.of_kind("invariant")] + [value for r in protocol.refinements for _, value in r.assignments]
 
 
 def _defined(*nodes: object) -> tuple[str, ...]:
@@ -76,12 +80,10 @@ class Encoding:
         self.formulas = Formulas(self.universe, self.signature, without)
         self.steps = Steps(self.formulas)
         self.state: State = {v.name: self._variable(v) for v in self.ir.variables}
-        invariants = {p.name: p for p in self.ir.of_kind("invariant")}
-        self.lemmas = {name: p for name, p in invariants.items() if name not in protocol.theorems}
-        self.theorems = {name: invariants[name] for name in protocol.theorems}
-        self.action_properties = {p.name: p for p in self.ir.of_kind("action_property")}
+        self.lemmas = [p.name for p in self.ir.of_kind("invariant") if p.name not in protocol.theorems]
+        self.theorems = protocol.theorems
+        self.properties = {p.name: p for p in self.ir.safety_properties}
         self.abstractions = {r.name: Abstraction(self.formulas, r) for r in self.ir.refinements}
-        self._paths: dict[str, tuple[list[Path], int]] = {}
         # Declare everything before the first query, so that every query has the same axioms.
         for name in (*self.lemmas, *self.theorems):
             self.hypothesis(name)
@@ -104,19 +106,22 @@ class Encoding:
     def hypothesis(self, lemma: str) -> z3.BoolRef:
         """A lemma as an assumption about the state before the step."""
         with self.universe.names_from(0):
-            return self.formulas.holds((self.lemmas.get(lemma) or self.theorems[lemma]).body, Frame({}, self.state), True, None)
+            return self.formulas.holds(self.properties[lemma].body, Frame({}, self.state), True, None)
 
-    def paths(self, action: str) -> list[Path]:
-        """The paths through an action, without those that its own guards exclude."""
-        return self._paths_and_names(action)[0]
+    @functools.cache  # noqa: B019  # as above
+    def paths(self, action: str) -> tuple[list[Path], int]:
+        """The paths to the states in which a goal must hold, and the first number that is free for names.
 
-    def _paths_and_names(self, action: str) -> tuple[list[Path], int]:
-        """The paths, and the first number that is free for names."""
-        if action not in self._paths:
-            with self.universe.names_from(0) as names:
+        An action has no path that its own guards exclude. A theorem has one path, which changes nothing.
+        """
+        with self.universe.names_from(0) as names:
+            if action == IMPLICATION:
+                found = [Path(Frame({}, self.state), Ground())]
+            elif action == INITIATION:
+                found = [Path(Frame({}, state), Ground()) for state in self.steps.initial(self.ir.init)]
+            else:
                 found = [p for p in self.steps.paths(self.ir.action(action), self.state) if self._possible(p)]
-                self._paths[action] = found, next(names)
-        return self._paths[action]
+            return found, next(names)
 
     def _possible(self, path: Path) -> bool:
         solver = z3.Solver(ctx=z3.Context())
@@ -128,63 +133,38 @@ class Encoding:
 
     def queries(self, obligation: Obligation) -> list[Query]:
         """The queries of an obligation, the same ones at every call. There is one for each path; for a refinement, one for each case of a path."""
-        name = obligation.lemma
-        if name in self.abstractions:
-            return self._refinement(obligation.action, self.abstractions[name])
-        if name == DEFINED:
-            return self._definedness(obligation.action)
-        if obligation.action == INITIATION:
-            with self.universe.names_from(0):
-                return [self._query(state, None, Ground(goal=True), name) for state in self.steps.initial(self.ir.init)]
-        if obligation.action == IMPLICATION:
-            with self.universe.names_from(0):
-                return [self._query(self.state, None, Ground(goal=True), name)]
-        paths, free = self._paths_and_names(obligation.action)
+        paths, free = self.paths(obligation.action)
         with self.universe.names_from(free):
-            return [self._query(path.frame.state, self.state, path.ground.copy(goal=True), name) for path in paths]
-
-    def _query(self, after: State, before: State | None, ground: Ground, name: str) -> Query:
-        prop = self.lemmas.get(name) or self.theorems.get(name) or self.action_properties[name]
-        frame = Frame({}, before, after) if prop.on_step and before is not None else Frame({}, after)
-        goal = self.formulas.holds(prop.body, frame, False, ground)
-        return Query(tuple(ground.facts), goal)
-
-    def _definedness(self, action: str) -> list[Query]:
-        """The queries that every evaluated expression has a value, in an action and its action properties, or in the other properties."""
-        claims: list[tuple[Ground, z3.BoolRef]] = []
-        if action == IMPLICATION:
-            with self.universe.names_from(0):
-                values = [p.body for p in self.ir.of_kind("invariant")] + [v for r in self.ir.refinements for _, v in r.assignments]
-                claims += [self._undefined(value, Frame({}, self.state), Ground(goal=True)) for value in values]
-        elif action == INITIATION:
-            with self.universe.names_from(0):
-                claims += WatchedSteps(self.formulas).claims(self.ir.init, {})
-        else:
-            paths, free = self._paths_and_names(action)
-            with self.universe.names_from(free):
-                claims += WatchedSteps(self.formulas).claims(self.ir.action(action), self.state)
-                for prop in self.ir.of_kind("action_property"):
-                    claims += [self._undefined(prop.body, Frame({}, self.state, path.frame.state), path.ground.copy(goal=True)) for path in paths]
-        return [Query(tuple(ground.facts), claim) for ground, claim in claims if not z3.is_false(claim)]
-
-    def _undefined(self, expr: ir.Expr, frame: Frame, ground: Ground) -> tuple[Ground, z3.BoolRef]:
-        claim = Definedness(self.formulas).undefined(expr, frame, ground)
-        return ground, claim
-
-    def _refinement(self, action: str, abstraction: Abstraction) -> list[Query]:
-        """The queries that the initial states, or an action's steps, are those of the abstract protocol."""
-        found = []
-        if action == INITIATION:
-            with self.universe.names_from(0):
-                for state in self.steps.initial(self.ir.init):
-                    ground = Ground(goal=True)
-                    goal = abstraction.unmatched_start(state, ground)
-                    found.append(Query(tuple(ground.facts), goal))
-            return found
-        paths, free = self._paths_and_names(action)
-        with self.universe.names_from(free):
+            if obligation.lemma == DEFINED:
+                return [Query(tuple(ground.facts), claim) for ground, claim in self._undefined(obligation.action, paths) if not z3.is_false(claim)]
+            found = []
             for path in paths:
                 ground = path.ground.copy(goal=True)
-                goals = abstraction.unmatched_step(self.state, path.frame.state, ground)
+                goals = self._negated_goals(obligation, path.frame.state, ground)
                 found += [Query(tuple(ground.facts), goal) for goal in goals]
-        return found
+            return found
+
+    def _negated_goals(self, obligation: Obligation, after: State, ground: Ground) -> list[z3.BoolRef]:
+        """The claim, by cases, that the state after a path violates a property or a refinement."""
+        if abstraction := self.abstractions.get(obligation.lemma):
+            if obligation.action == INITIATION:
+                return [abstraction.unmatched_start(after, ground)]
+            return abstraction.unmatched_step(self.state, after, ground)
+        prop = self.properties[obligation.lemma]
+        frame = Frame({}, self.state, after) if prop.on_step else Frame({}, after)
+        return [self.formulas.holds(prop.body, frame, False, ground)]
+
+    def _undefined(self, action: str, paths: list[Path]) -> Iterator[tuple[Ground, z3.BoolRef]]:
+        """The claims that an evaluated expression has no value: in an action and the action properties, or in the other properties."""
+        if action == INITIATION:
+            yield from WatchedSteps(self.formulas).claims(self.ir.init, {})
+            return
+        if action == IMPLICATION:
+            expressions = _of_one_state(self.ir)
+        else:
+            yield from WatchedSteps(self.formulas).claims(self.ir.action(action), self.state)
+            expressions = [p.body for p in self.ir.of_kind("action_property")]
+        for expr in expressions:
+            for path in paths:
+                ground = path.ground.copy(goal=True)
+                yield ground, Definedness(self.formulas).undefined(expr, Frame({}, self.state, path.frame.state), ground)

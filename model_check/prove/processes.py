@@ -16,7 +16,7 @@ from multiprocessing.connection import Connection, wait
 import z3
 
 from model_check.prove.obligations import Obligation
-from model_check.prove.prover import Discharge, Hint, Limits, Prover
+from model_check.prove.prover import Discharge, Limits, Prover
 from spec.language import IonianError, Protocol
 
 _SPAWN = multiprocessing.get_context("spawn")
@@ -30,7 +30,7 @@ class Task:
 
     load: Callable[[], type[Protocol]]
     without: frozenset[str]
-    hints: Mapping[Obligation, Hint]
+    hints: Mapping[Obligation, Discharge]
     limits: Limits
 
 
@@ -47,7 +47,7 @@ def _serve(task: Task, pipe: Connection) -> None:
         pass
 
 
-def _discharge(prover: Prover, obligation: Obligation, hint: Hint | None) -> Discharge:
+def _discharge(prover: Prover, obligation: Obligation, hint: Discharge | None) -> Discharge:
     began = time.perf_counter()
     try:
         return prover.discharge(obligation, hint)

@@ -18,7 +18,7 @@ from model_check.prove.ledger import entry_of, read_ledger, solver_version
 from model_check.prove.needs_scope import refuse_what_needs_a_scope
 from model_check.prove.obligations import IMPLICATION, Obligation, obligations_of
 from model_check.prove.processes import Task, discharge_all
-from model_check.prove.prover import Discharge, Hint, Limits
+from model_check.prove.prover import Discharge, Limits
 from spec.language import Protocol, SpecError, ir
 from spec.language.errors import nearest_or
 from spec.language.types import SeqType
@@ -131,28 +131,24 @@ def assumptions(protocol: type[Protocol]) -> list[str]:
     return [*(f"any two quorums of {name} intersect" for name in sorted(ir.sorts_with_quorums(protocol.ir))), *orders]
 
 
-def _at(place: ir.Place) -> tuple[str, int, int]:
-    return place.file, place.line, place.column
-
-
 def check_provable(protocol: type[Protocol]) -> None:
     """Raise SpecError if the protocol lacks what a proof needs: formulas that count nothing, an order of its sorts, and theorems that exist."""
     refuse_what_needs_a_scope(protocol.ir)
-    name, at = protocol.ir.name, _at(protocol.ir.place)
+    name, place = protocol.ir.name, protocol.ir.place
     example = ", ".join(s.name for s in protocol.ir.sorts)
     if not protocol.order:
-        raise SpecError(f"{name} has no order of sorts; a proof needs one, from the highest to the lowest, such as `order = ({example},)`", *at)
+        raise place.error(f"{name} has no order of sorts; a proof needs one, from the highest to the lowest, such as `order = ({example},)`")
     missing = [s.name for s in protocol.ir.sorts if s.cls not in protocol.order]
     if missing:
-        raise SpecError(f"`order` of {name} lacks {', '.join(missing)}; name every sort, from the highest to the lowest", *at)
+        raise place.error(f"`order` of {name} lacks {', '.join(missing)}; name every sort, from the highest to the lowest")
     reserved = next((p for p in protocol.ir.properties if p.name == DEFINED), None)
     if reserved is not None:
-        raise SpecError(f"the name `{DEFINED}` is reserved in proofs; rename this {reserved.kind.replace('_', ' ')}", *_at(reserved.place))
+        raise reserved.place.error(f"the name `{DEFINED}` is reserved in proofs; rename this {reserved.kind.replace('_', ' ')}")
     known = [p.name for p in protocol.ir.of_kind("invariant")]
     for theorem in protocol.theorems:
         if theorem not in known:
             instead = nearest_or(theorem, known, f"write one of {', '.join(known)}")
-            raise SpecError(f"`theorems` of {name} names `{theorem}`, which is not an invariant or a lemma; {instead}", *at)
+            raise place.error(f"`theorems` of {name} names `{theorem}`, which is not an invariant or a lemma; {instead}")
 
 
 def prove(
@@ -204,7 +200,7 @@ def _next_level(protocol: type[Protocol], wanted: Sequence[Obligation], found: M
     return [o for o in obligations_of(protocol) if o.lemma in assumed and o not in found]
 
 
-def _longest_first(obligations: Sequence[Obligation], hints: Mapping[Obligation, Hint]) -> list[Obligation]:
+def _longest_first(obligations: Sequence[Obligation], hints: Mapping[Obligation, Discharge]) -> list[Obligation]:
     """Obligations in order of their earlier duration, longest first, so that no process is left alone with a long one.
 
     Unknown durations come even before.

@@ -39,14 +39,6 @@ class Limits:
 
 
 @dataclass(frozen=True)
-class Hint:
-    """The lemmas that discharged an obligation before, for each path."""
-
-    support: tuple[Support, ...]
-    seconds: float = 0.0
-
-
-@dataclass(frozen=True)
 class Discharge:
     """The outcome of an obligation.
 
@@ -96,18 +88,16 @@ class Prover:
             theorems = theorems[: theorems.index(obligation.lemma)]
         return [*self.encoding.lemmas, *theorems]
 
-    def discharge(self, obligation: Obligation, hint: Hint | None = None) -> Discharge:
-        """Try to discharge an obligation. The hint's lemmas are tried first.
+    def discharge(self, obligation: Obligation, hint: Discharge | None = None) -> Discharge:
+        """Try to discharge an obligation. The lemmas of an earlier outcome, the `hint`, are tried first.
 
         If the first quick queries fail, the small clusters are searched next. Only then does the solver get its full time.
         """
         began = time.perf_counter()
         queries = self.encoding.queries(obligation)
-        supports = self.hinted(hint, len(queries))
         used: list[Support] = []
         looked = False
-        for number, query in enumerate(queries):
-            known = supports[number] if supports else None
+        for query, known in zip(queries, self.hinted(hint, len(queries)), strict=True):
             support = self.at_once(query, obligation, known, max(1.0, 5 * hint.seconds) if hint is not None else 1.0)
             if support is None and not looked:
                 looked, found = True, self.small_step(obligation)
@@ -121,10 +111,10 @@ class Prover:
         return Discharge(obligation, "unsat", time.perf_counter() - began, tuple(used))
 
     @staticmethod
-    def hinted(hint: Hint | None, count: int) -> tuple[Support, ...]:
+    def hinted(hint: Discharge | None, count: int) -> tuple[Support | None, ...]:
         """The lemmas to try first for each of `count` paths. If the number of paths has changed, all lemmas of the old paths are tried for each new one."""
         if hint is None or len(hint.support) == count:
-            return () if hint is None else hint.support
+            return (None,) * count if hint is None else hint.support
         return (tuple(dict.fromkeys(name for support in hint.support for name in support)),) * count
 
     def formulas(self, query: Query, support: Support) -> list[z3.BoolRef]:

@@ -22,7 +22,7 @@ from model_check.prove.sorts import exists, fold_and, fold_not, fold_or, forall
 from model_check.prove.steps import Steps
 from model_check.prove.values import Entries, Record, Related, Scalar, Value, mentions
 from model_check.prove.values import replace as replace_term
-from spec.language import SpecError, ir
+from spec.language import ir
 from spec.language.types import MapType, SeqType
 
 MOST_CASES = 8
@@ -38,13 +38,7 @@ class Abstraction:
         self.universe = formulas.universe
         missing = [s.name for s in self.ir.sorts if s not in self.universe.protocol.sorts]
         if missing:
-            place = mapping.place
-            raise SpecError(
-                f"`{mapping.name}`: {self.universe.protocol.name} must also use the sorts of {self.ir.name}: {', '.join(missing)}",
-                place.file,
-                place.line,
-                place.column,
-            )
+            raise mapping.place.error(f"`{mapping.name}`: {self.universe.protocol.name} must also use the sorts of {self.ir.name}: {', '.join(missing)}")
         self.concrete = formulas
         # The abstract protocol keeps all its rules, even one with the same name as a removed rule of the concrete protocol.
         self.formulas = Formulas(formulas.universe, formulas.signature, frozenset())
@@ -181,14 +175,13 @@ class Abstraction:
             case ir.Let(name=name, value=value) if not isinstance(value, ir.First):
                 return self._refused(rest, frame.bind(name, Later(value, frame)), ground, then)
             case ir.Perform(procedure=procedure, arguments=arguments):
-                names = {p: Later(a, frame) for (p, _), a in zip(procedure.parameters, arguments, strict=True)}
-                return self._refused(procedure.body, replace(frame, names=names), ground, go_on)
+                return self._refused(procedure.body, frame.enter(procedure, arguments), ground, go_on)
             case ir.Store() | ir.Insert() | ir.Remove():
                 known = ground if ground is not None else Ground()
                 update = self.steps.stored(statement, frame, known)
                 if ground is None and known.facts:
                     self.formulas.refuse(statement, "a value that must be named for any parameters of an abstract action")
-                return go_on(replace(frame, state={**frame.state, **update}))
+                return go_on(frame.store(update))
         self.formulas.refuse(statement, f"`{type(statement).__name__}` in an action of an abstract protocol")
 
 
@@ -223,7 +216,7 @@ def ground_terms(formulas: Sequence[z3.ExprRef]) -> list[z3.ExprRef]:
     def visit(item: z3.ExprRef) -> bool:
         """Whether a bound variable occurs in the item."""
         if item.get_id() not in open_terms:
-            parts = [item.body()] if z3.is_quantifier(item) else item.children()
+            parts = item.children()
             # Visit all parts; `any` alone would stop at the first.
             found_open = [visit(part) for part in parts]
             is_open = z3.is_var(item) or any(found_open)

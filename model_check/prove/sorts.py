@@ -15,7 +15,7 @@ from typing import cast
 import z3
 
 from spec.language import SpecError, ir
-from spec.language.types import BoolType, EnumType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
+from spec.language.types import BoolType, EnumType, RecordType, SeqType, SetType, SortType, Type, WindowType
 
 TRUE, FALSE = z3.BoolVal(True), z3.BoolVal(False)
 
@@ -41,6 +41,11 @@ def fold_not(part: z3.BoolRef) -> z3.BoolRef:
     if z3.is_true(part) or z3.is_false(part):
         return z3.BoolVal(z3.is_false(part))
     return part.arg(0) if z3.is_not(part) else z3.Not(part)
+
+
+def signed(truth: bool, formula: z3.BoolRef) -> z3.BoolRef:
+    """The formula if it is to be true, else its negation."""
+    return formula if truth else fold_not(formula)
 
 
 def fold_if(condition: z3.BoolRef, then: z3.ExprRef, otherwise: z3.ExprRef) -> z3.ExprRef:
@@ -108,7 +113,6 @@ class Universe:
         self.protocol = protocol
         self.order = order
         self._sorts: dict[str, z3.SortRef] = {}
-        self._members: dict[str, list[z3.ExprRef]] = {}
         self._counter = itertools.count()
         self.axioms: list[z3.BoolRef] = []
         for sort in protocol.sorts:
@@ -149,20 +153,15 @@ class Universe:
             case SortType(name=name):
                 return self._sorts[name]
             case EnumType(name=name, members=members):
-                if name not in self._sorts:
-                    self._sorts[name], self._members[name] = _enumeration(name, members)
-                return self._sorts[name]
+                return _enumeration(name, members)[0]
             case RecordType(name=name) if is_interned(type_):
-                if name not in self._sorts:
-                    self._sorts[name] = z3.DeclareSort(name)
-                return self._sorts[name]
+                return z3.DeclareSort(name)
             case _:
                 raise AssertionError(type_)
 
     def member(self, type_: EnumType, position: int) -> z3.ExprRef:
         """A member of an enumeration."""
-        self.sort(type_)
-        return self._members[type_.name][position]
+        return _enumeration(type_.name, type_.members)[1][position]
 
     def zero(self, sort: SortType) -> z3.ExprRef:
         """The least element of an ordered sort."""
@@ -175,8 +174,6 @@ class Universe:
                 return len(self.order) - self.order.index(cls)
             case RecordType() if is_interned(type_):
                 return len(self.order) + 1
-            case OptionType(of=of):
-                return self.height(of)
             case _:
                 return 0
 

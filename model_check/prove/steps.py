@@ -14,11 +14,11 @@ import z3
 
 from model_check.prove.environment import Frame, Ground, Later, Naming, State
 from model_check.prove.formulas import Formulas
-from model_check.prove.sorts import fold_and, fold_not, fold_or, is_interned, le, same
-from model_check.prove.values import FALSE, TRUE, Members, Optional, Record, Related, Scalar, Value, anything, choose, mentions, rebuild
+from model_check.prove.sorts import FALSE, TRUE, fold_and, fold_not, fold_or, le, same
+from model_check.prove.values import Members, Optional, Record, Related, Scalar, Value, anything, choose, mentions
 from model_check.prove.values import replace as replace_term
 from spec.language import ir
-from spec.language.types import BOOL, OptionType, SetType, SortType, Type
+from spec.language.types import BOOL, OptionType, SetType, SortType
 
 
 @dataclass(frozen=True)
@@ -38,13 +38,13 @@ class Path:
         """A copy that can take further conditions."""
         return replace(self, ground=self.ground.copy())
 
-    def assume(self, formula: z3.BoolRef) -> Path | None:
-        """The path with one more condition; None if the condition is plainly false."""
+    def assume(self, formula: z3.BoolRef) -> list[Path]:
+        """The path with one more condition; no path if the condition is plainly false."""
         if z3.is_false(formula):
-            return None
+            return []
         if not z3.is_true(formula):
             self.ground.facts.append(formula)
-        return self
+        return [self]
 
     def bind(self, name: str, value: Value | Later) -> Path:
         """The path with one more name."""
@@ -52,7 +52,7 @@ class Path:
 
     def store(self, update: State) -> Path:
         """The path with the new values of some variables."""
-        return replace(self, frame=replace(self.frame, state={**self.frame.state, **update}))
+        return replace(self, frame=self.frame.store(update))
 
 
 class Steps:
@@ -75,33 +75,16 @@ class Steps:
 
     def _choose(self, binder: ir.Binder, path: Path) -> Iterator[Path]:
         """A parameter as a constant of its domain, with one path for each shape that its value may have."""
-        universe, type_ = self.universe, binder.type
-        cases: list[tuple[Value, ir.Expr | None]] = []
-        match binder.domain:
-            case ir.SortDomain(type=SortType() as sort):
-                cases.append((Scalar(sort, universe.fresh(universe.sort(sort), binder.name)), None))
-            case ir.SortDomain():
-                cases += [(rebuild(universe, type_, shape, ()), None) for shape, _ in self.formulas.shapes(type_)]
-            case ir.QuorumDomain(sort=sort):
-                cases.append((self.formulas.quorum(sort, universe.fresh(universe.quorum_sort(sort), binder.name)), None))
-            case ir.SetDomain(set=members):
-                for shape, sorts in self.formulas.shapes(type_):
-                    columns = tuple(universe.fresh(universe.sort(s), f"{binder.name}.{i}") for i, s in enumerate(sorts))
-                    value = Scalar(type_, columns[0]) if is_interned(type_) else rebuild(universe, type_, shape, columns)
-                    cases.append((value, members))
-            case _:
-                self.formulas.refuse(ir.Name(type=type_, name=binder.name), f"the parameter `{binder.name}: {type_}`")
-        for value, drawn_from in cases:
-            new = path.fork()
-            if drawn_from is not None:
-                naming = Naming(universe, new.ground)
-                new.ground.facts.append(self.formulas.member(value, drawn_from, new.frame, True, new.ground, naming))
-            yield replace(new.bind(binder.name, value), parameters=(*path.parameters, (binder.name, value)))
+        if isinstance(binder.domain, ir.SubsetDomain):
+            self.formulas.refuse(ir.Name(type=binder.type, name=binder.name), f"the parameter `{binder.name}: {binder.type}`")
+        for _, within, value in self.formulas.range(binder.domain, binder.type, path.frame):
+            new = replace(path.fork().bind(binder.name, value), parameters=(*path.parameters, (binder.name, value)))
+            yield from new.assume(within(True, new.ground))
 
     # --- Statements
 
-    def _block(self, statements: tuple[ir.Statement, ...], path: Path) -> list[Path]:
-        paths = [path]
+    def _block(self, statements: tuple[ir.Statement, ...], *starts: Path) -> list[Path]:
+        paths = list(starts)
         for statement in statements:
             paths = [after for before in paths for after in self._statement(statement, before)]
         return paths
@@ -114,14 +97,9 @@ class Steps:
                 return self._let(name, value, path)
             case ir.If(condition=condition, then=then, otherwise=otherwise):
                 applies, fails = self._assume(condition, True, path.fork()), self._assume(condition, False, path.fork())
-                return [self._leave(path, p) for q in applies for p in self._block(then, q)] + [
-                    self._leave(path, p) for q in fails for p in self._block(otherwise, q)
-                ]
+                return [self._leave(path, p) for p in (*self._block(then, *applies), *self._block(otherwise, *fails))]
             case ir.Perform(procedure=procedure, arguments=arguments):
-                naming = Naming(self.universe, path.ground)
-                names: dict[str, Value | Later] = {
-                    p: self._argument(a, type_, path, naming) for (p, type_), a in zip(procedure.parameters, arguments, strict=True)
-                }
+                names = {p: self._argument(a, path) for (p, _), a in zip(procedure.parameters, arguments, strict=True)}
                 inner = replace(path, frame=replace(path.frame, names=names))
                 return [self._leave(path, p) for p in self._block(procedure.body, inner)]
             case ir.ForEach(binder=binder, body=body):
@@ -135,12 +113,12 @@ class Steps:
         return replace(inner, frame=replace(inner.frame, names=outer.frame.names))
 
     def _assume(self, condition: ir.Expr, truth: bool, path: Path) -> list[Path]:
-        found = path.assume(self.formulas.holds(condition, path.frame, truth, path.ground))
-        return [] if found is None else [found]
+        return path.assume(self.formulas.holds(condition, path.frame, truth, path.ground))
 
-    def _argument(self, expr: ir.Expr, type_: Type, path: Path, naming: Naming) -> Value | Later:
-        if isinstance(type_, SetType) or type_ == BOOL:
+    def _argument(self, expr: ir.Expr, path: Path) -> Value | Later:
+        if isinstance(expr.type, SetType) or expr.type == BOOL:
             return Later(expr, path.frame)
+        naming = Naming(self.universe, path.ground)
         return self._settled(self.formulas.value(expr, path.frame, naming), naming)
 
     @staticmethod
@@ -156,8 +134,7 @@ class Steps:
             for truth in (True, False):
                 found += [p.bind(name, Scalar(BOOL, z3.BoolVal(truth))) for p in self._assume(value, truth, path.fork())]
             return found
-        naming = Naming(self.universe, path.ground)
-        return [path.bind(name, self._argument(value, value.type, path, naming))]
+        return [path.bind(name, self._argument(value, path))]
 
     def _first(self, name: str, first: ir.First, path: Path) -> list[Path]:
         """The paths of `first`: no candidate passes, or the path's candidate passes and no lower one does."""
@@ -190,7 +167,7 @@ class Steps:
         keys = tuple(formulas.term(k, frame, naming) for k in statement.keys)
         old = frame.state.get(statement.variable)
         if isinstance(statement, ir.Store):
-            new = self._settled(self._snapshot(statement.value, frame, naming), naming)
+            new = self._settled_parts(formulas.value(statement.value, frame, naming), naming)
         else:
             assert old is not None
             element, held = formulas.value(statement.element, frame, naming), old(keys)
@@ -204,9 +181,6 @@ class Steps:
             return new if z3.is_true(here) or old is None else choose(here, new, old(asked))
 
         return {statement.variable: at}
-
-    def _snapshot(self, expr: ir.Expr, frame: Frame, naming: Naming) -> Value:
-        return self._settled_parts(self.formulas.value(expr, frame, naming), naming)
 
     def _settled_parts(self, value: Value, naming: Naming) -> Value:
         """The value with a name for each related element in it."""
@@ -267,12 +241,11 @@ class Steps:
                     a, b = self._merged(then, frame, ground), self._merged(otherwise, frame, ground)
                     changed = {v for v in a if a[v] is not frame.state[v] or b[v] is not frame.state[v]}
                     joined = {v: _join(test, a, b, v) for v in changed}
-                    frame = replace(frame, state={**frame.state, **joined})
+                    frame = frame.store(joined)
                 case ir.Store() | ir.Insert() | ir.Remove():
-                    frame = replace(frame, state={**frame.state, **self.stored(statement, frame, ground)})
+                    frame = frame.store(self.stored(statement, frame, ground))
                 case ir.Perform(procedure=procedure, arguments=arguments):
-                    names: dict[str, Value | Later] = {p: Later(a, frame) for (p, _), a in zip(procedure.parameters, arguments, strict=True)}
-                    frame = replace(frame, state=self._merged(procedure.body, replace(frame, names=names), ground))
+                    frame = replace(frame, state=self._merged(procedure.body, frame.enter(procedure, arguments), ground))
                 case _:
                     self.formulas.refuse(statement, f"`{type(statement).__name__}` within a `for`")
         return frame.state

@@ -12,7 +12,7 @@ from typing import TypeAlias
 
 import z3
 
-from model_check.prove.sorts import Universe, fold_and, fold_if, fold_not, forall, is_interned, le, lt, same, subterms
+from model_check.prove.sorts import FALSE, TRUE, Universe, fold_and, fold_if, fold_not, forall, is_interned, le, lt, same, subterms
 from spec.language import SpecError
 from spec.language.types import (
     BoolType,
@@ -25,8 +25,6 @@ from spec.language.types import (
     Type,
     WindowType,
 )
-
-TRUE, FALSE = z3.BoolVal(True), z3.BoolVal(False)
 
 
 @dataclass(frozen=True)
@@ -89,6 +87,10 @@ class Entries:
     last: z3.ExprRef
     at: Callable[[z3.ExprRef], Value]
 
+    def has(self, position: z3.ExprRef) -> z3.BoolRef:
+        """Whether there is an entry at a position."""
+        return fold_and([lt(self.after, position), le(position, self.last)])
+
 
 Value: TypeAlias = Scalar | Related | Optional | Record | Members | Entries
 
@@ -115,8 +117,7 @@ def shapes(type_: Type) -> list[tuple[Shape, tuple[SortType, ...]]]:
 
 def rebuild(universe: Universe, type_: Type, shape: Sequence[bool | int], columns: Sequence[z3.ExprRef]) -> Value:
     """The value with this shape and these columns: the inverse of flattening."""
-    finite, infinite = list(shape), list(columns)
-    return _rebuild(universe, type_, finite, infinite)
+    return Scalar(type_, columns[0]) if is_interned(type_) else _rebuild(universe, type_, list(shape), list(columns))
 
 
 def _rebuild(universe: Universe, type_: Type, finite: list[bool | int], columns: list[z3.ExprRef]) -> Value:
@@ -138,22 +139,18 @@ def _rebuild(universe: Universe, type_: Type, finite: list[bool | int], columns:
 
 
 def anything(universe: Universe, type_: Type) -> Value:
-    """An arbitrary value of a type, for places where any will do, such as the content of None."""
+    """An arbitrary value of a type, for places where any will do, such as the content of None. It is None or empty if it can be."""
     match type_:
-        case SortType() | EnumType() | BoolType():
-            return Scalar(type_, z3.Const(f"any_{type_}", universe.sort(type_)))
         case OptionType(of=of):
             return Optional(type_, TRUE, anything(universe, of))
-        case RecordType() if is_interned(type_):
-            return Scalar(type_, z3.Const(f"any_{type_}", universe.sort(type_)))
-        case RecordType(fields=fields):
+        case RecordType(fields=fields) if not is_interned(type_):
             return Record(type_, {name: anything(universe, field) for name, field in fields})
         case SetType():
             return Members(type_, lambda _, __: FALSE)
         case SeqType(index=index, of=of) | WindowType(index=index, of=of):
             return Entries(type_, universe.zero(index), universe.zero(index), lambda _: anything(universe, of))
         case _:
-            raise AssertionError(type_)
+            return Scalar(type_, z3.Const(f"any_{type_}", universe.sort(type_)))
 
 
 def related(value: Scalar | Related) -> Related:
@@ -206,32 +203,25 @@ def replace(value: Value, old: z3.ExprRef, new: z3.ExprRef) -> Value:
     def put(term: z3.ExprRef) -> z3.ExprRef:
         return z3.substitute(term, (old, new))
 
+    def outside(term: z3.ExprRef) -> z3.ExprRef:
+        """A term that the reader of the value gives. The replacement must not change it."""
+        assert not mentions(term, old)
+        return term
+
     match value:
         case Scalar(type=type_, term=term):
             return Scalar(type_, put(term))
         case Related(type=type_, sort=sort, holds=holds, above=above, exists=exists):
-            return Related(type_, sort, lambda x: put_around(holds(x), old, new, (x,)), lambda x: put_around(above(x), old, new, (x,)), put(exists))
+            return Related(type_, sort, lambda x: put(holds(outside(x))), lambda x: put(above(outside(x))), put(exists))
         case Optional(type=type_, none=none, value=inner):
             return Optional(type_, put(none), replace(inner, old, new))
         case Record(type=type_, fields=fields):
             return Record(type_, {name: replace(field, old, new) for name, field in fields.items()})
         case Members(type=type_, has=has):
-            return Members(type_, lambda shape, columns: put_around(has(shape, columns), old, new, columns))
+            return Members(type_, lambda shape, columns: put(has(shape, tuple(map(outside, columns)))))
         case Entries(type=type_, after=after, last=last, at=at):
-            return Entries(type_, put(after), put(last), lambda i: replace_around(at, i, old, new))
+            return Entries(type_, put(after), put(last), lambda i: replace(at(outside(i)), old, new))
     raise AssertionError(value)
-
-
-def put_around(formula: z3.BoolRef, old: z3.ExprRef, new: z3.ExprRef, columns: tuple[z3.ExprRef, ...]) -> z3.BoolRef:
-    """Replace a term in a formula, but not within `columns`, which come from outside and do not contain the old term."""
-    assert not any(mentions(c, old) for c in columns)
-    return z3.substitute(formula, (old, new))
-
-
-def replace_around(at: Callable[[z3.ExprRef], Value], position: z3.ExprRef, old: z3.ExprRef, new: z3.ExprRef) -> Value:
-    """Replace a term in the entry at `position`, but not in the position itself, which comes from outside."""
-    assert not mentions(position, old)
-    return replace(at(position), old, new)
 
 
 def mentions(term: z3.ExprRef, constant: z3.ExprRef) -> bool:
@@ -273,21 +263,17 @@ class Signature:
                     self._exists(name, type_, keys, exists)
                 above = self._declared.get(f"{name}.above", relation)
                 return Related(type_, universe.sort(type_), lambda x: relation(*keys, x), lambda x: above(*keys, x), exists(keys))
-            case SortType() | EnumType() | BoolType():
-                return Scalar(type_, self._declare(name, sorts, universe.sort(type_))(*keys))
             case OptionType(of=of):
                 none = self._declare(f"{name}.none", sorts, z3.BoolSort())
                 content = self.value(f"{name}.value", of, keys, heights, lambda k: fold_and([exists(k), fold_not(none(*k))]))
                 return Optional(type_, none(*keys), content)
-            case RecordType() if is_interned(type_):
-                return Scalar(type_, self._declare(name, sorts, universe.sort(type_))(*keys))
-            case RecordType(fields=fields):
+            case RecordType(fields=fields) if not is_interned(type_):
                 return Record(type_, {n: self.value(f"{name}.{n}", t, keys, heights, exists) for n, t in fields})
             case SetType():
                 return Members(type_, lambda shape, columns: self._member(name, keys, shape, columns))
             case SeqType(index=index, of=of) | WindowType(index=index, of=of):
                 return self._entries(name, type_, index, of, keys, heights)
-        raise AssertionError(type_)
+        return Scalar(type_, self._declare(name, sorts, universe.sort(type_))(*keys))
 
     def _relation(self, name: str, sorts: tuple[z3.SortRef, ...], type_: SortType) -> z3.FuncDeclRef:
         """The relation for a value that no function represents. An ordered sort has a second relation for the elements below the value."""

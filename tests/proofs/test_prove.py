@@ -359,7 +359,7 @@ def test_no_action_is_excluded_by_the_lemmas(protocol: type[Protocol]) -> None:
     prover = Prover(protocol, frozenset(), Limits())
     everything = (*prover.encoding.lemmas, *prover.encoding.theorems)
     for action in protocol.ir.actions:
-        answers = (prover.check(Query(tuple(path.facts), z3.BoolVal(True)), everything, 1.0) for path in prover.encoding.paths(action.name))
+        answers = (prover.check(Query(tuple(path.facts), z3.BoolVal(True)), everything, 1.0) for path in prover.encoding.paths(action.name)[0])
         assert any(answer != z3.unsat for answer in answers), action.name
 
 
@@ -374,7 +374,7 @@ class NothingProposed(PaxosProof):
 
 def test_a_lemma_that_excludes_an_action_is_noticed() -> None:
     prover = Prover(NothingProposed, frozenset(), Limits())
-    (path,) = prover.encoding.paths("phase_2b")
+    (path,), _ = prover.encoding.paths("phase_2b")
     assert prover.check(Query(tuple(path.facts), z3.BoolVal(True)), ("nothing_is_proposed",), 5.0) == z3.unsat
 
 

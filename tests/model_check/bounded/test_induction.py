@@ -21,7 +21,7 @@ from model_check.bounded.steps import Encoder
 from proofs.paxos import PaxosProof
 from proofs.raft import RaftProof
 from spec.consensus import Consensus
-from spec.language import IonianError, Protocol, Scope, SpecError, ir
+from spec.language import IonianError, Protocol, Scope, Set, SpecError, lemma
 from spec.paxos import Paxos
 from spec.raft import Raft
 from spec.replicated_log import ReplicatedLog
@@ -106,15 +106,19 @@ def test_in_a_larger_space_compiled_code_looks_for_the_first_state(monkeypatch: 
     assert (found[0].reachable, found[0].searched) == ("reachable", "3 states up to symmetry, depth 2")
 
 
+class NothingChosen(Consensus):
+    @lemma("choices")
+    def nothing_is_chosen(self) -> bool:
+        return self.chosen == Set()
+
+
 def test_a_lemma_makes_it_inductive() -> None:
     """Consensus without its rule, and the lemma that nothing is chosen: not true, but enough for agreement."""
-    protocol = Consensus(Scope(value=2), without=("choose only once",))
-    nothing = _nothing_is_chosen(protocol)
-    found = induct(protocol, lemmas=(nothing,))
+    found = induct(NothingChosen(Scope(value=2), without=("choose only once",)))
     words = {name: word for name, (word, _) in found.goals.items()}
     assert words["agreement"] == "inductive"
-    assert words[nothing.name] == "not inductive"
-    assert found.verdict == "inconclusive"
+    assert words["nothing_is_chosen"] == "not inductive"
+    assert (found.verdict, found.property) == ("violated", "nothing_is_chosen")
 
 
 @pytest.mark.parametrize(
@@ -129,13 +133,6 @@ def test_with_the_lemmas_of_their_proofs_the_protocols_are_inductive_at_a_scope_
     found = induct(protocol, slots=2)
     assert found.verdict == "holds"
     assert {p.name for p in protocol.ir.of_kind("invariant")} < found.goals.keys()
-
-
-def _nothing_is_chosen(protocol: Protocol) -> ir.Property:
-    agreement = next(p for p in protocol.ir.properties if p.name == "agreement")
-    chosen = ir.Read(type=protocol.ir.variable("chosen").type, variable="chosen")
-    empty = ir.Compare(type=agreement.body.type, operator="==", left=chosen, right=ir.SetExpr(type=chosen.type, elements=()))
-    return replace(agreement, name="nothing_is_chosen", body=empty)
 
 
 def test_where_the_first_state_is_reachable_it_is_a_violation(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

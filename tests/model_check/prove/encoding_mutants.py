@@ -55,7 +55,7 @@ def _sequence(change: Callable[[ir.Expr, Entries, Callable[[ir.Expr], Entries], 
     def replacement(original: Any) -> Any:
         def sequence(self: Formulas, expr: ir.Expr, frame: Frame, naming: Naming) -> Entries:
             found = original(self, expr, frame, naming)
-            changed = change(expr, found, lambda e: self._entries(e, frame, naming), lambda e: self.term(e, frame, naming))
+            changed = change(expr, found, lambda e: self.value_as(Entries, e, frame, naming), lambda e: self.term(e, frame, naming))
             return changed or found
 
         return sequence
