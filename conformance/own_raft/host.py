@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from conformance.own_raft.node import ATTRIBUTES, METHODS, Disk, MakeNode
 from impl.raft import Entries
-from model_check.traces.file import BadLine
+from model_check.behaviour.input_lines import BadLine
 from model_check.traces.ionian.lines import MESSAGES, Decoder, Header, Message, Shown, ShownEntry
 from spec.language.errors import IonianError, nearest_or, short_path
 
@@ -170,7 +170,7 @@ class Host:
 
     def _fault(self, bad: BadLine) -> str:
         """What is wrong with a field, without the words of a trace."""
-        fault = f"{bad.field} {bad.fault}".strip().replace("message.", "")
+        fault = str(bad).replace("message.", "")
         return fault.replace("a node from the header", f"one of {', '.join(map(str, self.header.nodes))}")
 
     @property

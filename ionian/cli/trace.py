@@ -14,9 +14,9 @@ from ionian.report.page import write_recording
 from ionian.report.recording import SHOWN_STEPS
 from ionian.report.traces import print_not_covered, print_trace_result, recording_of
 from model_check.behaviour.files import write_file
+from model_check.behaviour.input_lines import InputError
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.verdict import EXIT_STATUS, worst_status
-from model_check.traces.file import TraceError
 from model_check.traces.ionian.merge import merge as merged
 from model_check.traces.validate import FORMATS, check_trace
 
@@ -54,7 +54,7 @@ def validate(*, files: tuple[Path, ...], format_name: str | None, goes_on: bool,
         try:
             with live_line(console(stderr=True), f"checking {path}"):
                 result = check_trace(path, format_name, SHOWN_STEPS if html_file else 0, goes_on)
-        except TraceError as fault:
+        except InputError as fault:
             click.echo(f"error: {fault}", err=True)
             statuses.add(USAGE_ERROR)
             continue

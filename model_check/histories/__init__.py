@@ -13,7 +13,7 @@ time limit ends the search, the verdict is UNDECIDED.
 
 from model_check.histories.checker import Result, check_history
 from model_check.histories.formats import FORMATS, read_history
-from model_check.histories.history import History, HistoryError, Operation
+from model_check.histories.history import History, Operation
 from model_check.histories.models import MODELS, KeyValue, Model, Register
 
-__all__ = ["FORMATS", "MODELS", "History", "HistoryError", "KeyValue", "Model", "Operation", "Register", "Result", "check_history", "read_history"]
+__all__ = ["FORMATS", "MODELS", "History", "KeyValue", "Model", "Operation", "Register", "Result", "check_history", "read_history"]

@@ -1,6 +1,6 @@
 """Decodes recorded histories: Jepsen's log of a register, a key-value history in EDN, and Ionian's own NDJSON.
 
-`docs/histories.md` describes the formats. For any file, a decoder returns a history of the model or raises HistoryError with file and line.
+`docs/histories.md` describes the formats. For any file, a decoder returns a history of the model or raises InputError with file and line.
 """
 
 from __future__ import annotations
@@ -12,66 +12,37 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any, Final, NoReturn
+from typing import Any, Final
 
+from model_check.behaviour.input_lines import BadLine, InputError, at_its_place, numbered_lines, strict_json
 from model_check.histories.edn import Edn, EdnError, Keyword, parse
-from model_check.histories.history import Fault, History, HistoryError, Operation, Outcome, Value, shown
+from model_check.histories.history import Fault, History, Operation, Outcome, Value, shown
 from model_check.histories.models import Model
 from spec.language.errors import did_you_mean
 
-LONGEST_LINE = 1 << 20
-"""In bytes."""
 MOST_OPERATIONS = 1_000_000
 
 Lines = Iterator[tuple[int, str]]
 
 
 def read_history(path: Path, format_name: str, model: Model) -> History:
-    """Read the history in a file. Raises HistoryError if the file is unreadable or malformed, or if an operation does not belong to the model."""
-    name = str(path).encode("utf-8", "backslashreplace").decode()
+    """Read the history in a file. Raises InputError if the file is unreadable or malformed, or if an operation does not belong to the model."""
     operations, faults = [], []
-    try:
-        for operation in FORMATS[format_name](_lines(path)):
+    with at_its_place(path) as name, path.open("rb") as file:
+        lines = ((number, text) for number, text, _ in numbered_lines(file) if text)
+        for operation in FORMATS[format_name](lines):
             if isinstance(operation, Fault):
                 faults.append(operation)
                 continue
             fault = model.fault(operation)
             if fault:
-                raise _BadLine(operation.line, fault)
+                raise BadLine(operation.line, fault)
             operations.append(operation)
             if len(operations) > MOST_OPERATIONS:
-                raise _BadLine(operation.line, f"more than {MOST_OPERATIONS:,} operations; split the history by key")
-    except OSError as error:
-        raise HistoryError(f"cannot be read: {error.strerror}", name) from None
-    except _BadLine as bad:
-        raise HistoryError(bad.message, name, bad.line) from None
+                raise BadLine(operation.line, f"more than {MOST_OPERATIONS:,} operations; split the history by key")
     if not operations:
-        raise HistoryError("the file has no operations; is it complete?", name)
+        raise InputError(f"{name}: the file has no operations; is it complete?")
     return History(name, sorted(operations, key=lambda o: o.line), faults)
-
-
-class _BadLine(Exception):
-    """A malformed line, with the reason."""
-
-    def __init__(self, line: int, message: str) -> None:
-        self.line, self.message = line, message
-        super().__init__(message)
-
-
-def _lines(path: Path) -> Lines:
-    """The non-blank lines, numbered from 1. Only one line is in memory at a time."""
-    with path.open("rb") as file:
-        number = 0
-        while data := file.readline(LONGEST_LINE + 1):
-            number += 1
-            if len(data) > LONGEST_LINE:
-                raise _BadLine(number, f"the line is longer than {LONGEST_LINE:,} bytes")
-            try:
-                text = data.decode("utf-8").strip()
-            except UnicodeDecodeError:
-                raise _BadLine(number, "the line is not UTF-8 text") from None
-            if text:
-                yield number, text
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,14 +68,14 @@ def _paired(events: Iterator[_Event]) -> Iterator[Operation]:
         invoked = pending.pop(event.process, None)
         if event.type == "invoke":
             if invoked is not None:
-                raise _BadLine(event.line, f"process {event.process} invokes an operation, but its operation of line {invoked.line} is still pending")
+                raise BadLine(event.line, f"process {event.process} invokes an operation, but its operation of line {invoked.line} is still pending")
             pending[event.process] = event
         elif event.type not in _OUTCOMES:
-            raise _BadLine(event.line, f"the type must be :invoke, :ok, :fail or :info; got :{event.type}")
+            raise BadLine(event.line, f"the type must be :invoke, :ok, :fail or :info; got :{event.type}")
         elif invoked is None:
-            raise _BadLine(event.line, f"process {event.process} completes an operation that it never invoked")
+            raise BadLine(event.line, f"process {event.process} completes an operation that it never invoked")
         elif (event.function, event.key) != (invoked.function, invoked.key):
-            raise _BadLine(event.line, f"process {event.process} completes {event.function}, but it invoked {invoked.function} in line {invoked.line}")
+            raise BadLine(event.line, f"process {event.process} completes {event.function}, but it invoked {invoked.function} in line {invoked.line}")
         else:
             yield _operation(invoked, event)
     for invoked in pending.values():
@@ -119,7 +90,7 @@ def _operation(invoked: _Event, completed: _Event | None) -> Operation:
         if invoked.function in _READS:
             result = _value(completed.line, completed.value)
         elif completed.value != invoked.value:
-            raise _BadLine(completed.line, f"{invoked.function} completes with a value other than that of its invocation in line {invoked.line}")
+            raise BadLine(completed.line, f"{invoked.function} completes with a value other than that of its invocation in line {invoked.line}")
         elif invoked.function == "cas":
             result = True
     return Operation(
@@ -147,14 +118,14 @@ def _value(line: int, value: Any) -> Value:
     """A value that a register or a key may hold, as far as this is known without the model."""
     if value is None or (isinstance(value, (int, str)) and not isinstance(value, (bool, Keyword))):
         return value
-    raise _BadLine(line, "a value must be an integer, a string or nothing (nil, null)")
+    raise BadLine(line, "a value must be an integer, a string or nothing (nil, null)")
 
 
 def _edn(line: int, text: str) -> Edn:
     try:
         return parse(text)
     except EdnError as error:
-        raise _BadLine(line, f"cannot be read: {error}") from None
+        raise BadLine(line, f"cannot be read: {error}") from None
 
 
 def _jepsen(lines: Lines) -> Iterator[Operation | Fault]:
@@ -179,12 +150,12 @@ def _jepsen(lines: Lines) -> Iterator[Operation | Fault]:
 def _jepsen_event(line: int, text: str) -> _Event:
     words = text.split(None, 6)
     if len(words) < 7 or words[:3] != ["INFO", "jepsen.util", "-"] or words[4][0] != ":" or words[5][0] != ":":
-        raise _BadLine(line, "not an event; expected INFO  jepsen.util - PROCESS :TYPE :FUNCTION VALUE")
+        raise BadLine(line, "not an event; expected INFO  jepsen.util - PROCESS :TYPE :FUNCTION VALUE")
     process, type_, function, value = words[3:]
     if process == ":nemesis":
         return _Event(line, process, type_[1:], function[1:], None, None if value == "nil" else value.strip('"'))
     if not (process.isascii() and process.isdigit()):
-        raise _BadLine(line, f"the process must be a number; got {shown(process)}")
+        raise BadLine(line, f"the process must be a number; got {shown(process)}")
     return _Event(line, process, type_[1:], function[1:], None, _edn(line, value))
 
 
@@ -199,14 +170,14 @@ def _kv(lines: Lines) -> Iterator[Operation]:
 def _kv_event(line: int, text: str) -> _Event:
     event = _edn(line, text)
     if not isinstance(event, dict) or set(event) != _KV_KEYS:
-        raise _BadLine(line, 'not an event; expected {:process 0, :type :invoke, :f :get, :key "x", :value nil}')
+        raise BadLine(line, 'not an event; expected {:process 0, :type :invoke, :f :get, :key "x", :value nil}')
     process, type_, function, key = event["process"], event["type"], event["f"], event["key"]
     if not isinstance(process, int) or isinstance(process, bool):
-        raise _BadLine(line, ":process must be an integer")
+        raise BadLine(line, ":process must be an integer")
     if not isinstance(type_, Keyword) or not isinstance(function, Keyword):
-        raise _BadLine(line, ":type and :f must be keywords, such as :invoke and :get")
+        raise BadLine(line, ":type and :f must be keywords, such as :invoke and :get")
     if not isinstance(key, str) or isinstance(key, Keyword):
-        raise _BadLine(line, ":key must be a string")
+        raise BadLine(line, ":key must be a string")
     return _Event(line, str(process), str(type_), str(function), key, event["value"])
 
 
@@ -223,57 +194,45 @@ def _ionian(lines: Lines) -> Iterator[Operation | Fault]:
 
 def _ionian_fault(line: int, data: dict[str, Any]) -> Fault:
     if not isinstance(data["fault"], str):
-        raise _BadLine(line, 'fault must be a string, such as "n2 down"')
+        raise BadLine(line, 'fault must be a string, such as "n2 down"')
     at, until = _time(line, "at", data["at"]), _time(line, "until", data.get("until", data["at"]))
     if until < at:
-        raise _BadLine(line, "the fault ended before it began: until is less than at")
+        raise BadLine(line, "the fault ended before it began: until is less than at")
     return Fault(data["fault"], at, until)
 
 
 def _json_object(line: int, text: str) -> dict[str, Any]:
     try:
-        data = json.loads(text, parse_constant=_no_number, object_pairs_hook=_without_repetition)
+        data = strict_json(line, text)
     except (ValueError, RecursionError) as error:
         reason = f"{error.msg}, column {error.colno}" if isinstance(error, json.JSONDecodeError) else str(error)
-        raise _BadLine(line, f"not a JSON object: {reason}") from None
+        raise BadLine(line, f"not a JSON object: {reason}") from None
     if not isinstance(data, dict):
-        raise _BadLine(line, "not a JSON object")
+        raise BadLine(line, "not a JSON object")
     required, optional = ({"fault", "at"}, {"until"}) if "fault" in data else (_REQUIRED, _OPTIONAL)
-    if not set(data) >= required or not set(data) <= required | optional:
-        missing, unknown = sorted(required - set(data)), sorted(set(data) - required - optional)
-        if missing:
-            raise _BadLine(line, f"missing field{'s' * (len(missing) > 1)} {', '.join(missing)}")
+    if missing := sorted(required - set(data)):
+        raise BadLine(line, f"missing field{'s' * (len(missing) > 1)} {', '.join(missing)}")
+    if unknown := sorted(set(data) - required - optional):
         fields = sorted(required | optional)
-        raise _BadLine(line, f"unknown field {shown(unknown[0])}{did_you_mean(unknown[0], fields)}; the fields are {', '.join(fields)}")
+        raise BadLine(line, f"unknown field {shown(unknown[0])}{did_you_mean(unknown[0], fields)}; the fields are {', '.join(fields)}")
     return data
-
-
-def _no_number(text: str) -> NoReturn:
-    raise ValueError(f"{text} is not a number")
-
-
-def _without_repetition(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    found = dict(pairs)
-    if len(found) < len(pairs):
-        raise ValueError("a field appears twice")
-    return found
 
 
 def _ionian_operation(line: int, data: dict[str, Any]) -> Operation:
     client, function, key, outcome = data["client"], data["operation"], data.get("key"), data["outcome"]
     if isinstance(client, bool) or not isinstance(client, (int, str)):
-        raise _BadLine(line, "client must be a number or a string")
+        raise BadLine(line, "client must be a number or a string")
     if not isinstance(function, str) or not isinstance(key, (str, type(None))):
-        raise _BadLine(line, "operation must be a string, and key a string or null")
+        raise BadLine(line, "operation must be a string, and key a string or null")
     if outcome not in ("ok", "fail", "unknown"):
-        raise _BadLine(line, "outcome must be ok, fail or unknown")
+        raise BadLine(line, "outcome must be ok, fail or unknown")
     if not isinstance(data["arguments"], list):
-        raise _BadLine(line, "arguments must be a list")
+        raise BadLine(line, "arguments must be a list")
     invoked, returned = _time(line, "invoked", data["invoked"]), None
     if outcome == "ok" or data.get("returned") is not None:
         returned = _time(line, "returned", data.get("returned"))
         if returned < invoked:
-            raise _BadLine(line, "the operation returned before it was invoked: returned is less than invoked")
+            raise BadLine(line, "the operation returned before it was invoked: returned is less than invoked")
     result = data.get("result")
     return Operation(
         client=shown(client) if isinstance(client, str) else str(client),
@@ -295,7 +254,7 @@ def _time(line: int, field: str, value: Any) -> float:
             moment = datetime.fromisoformat(value)
             return (moment if moment.tzinfo else moment.replace(tzinfo=UTC)).timestamp()
     if isinstance(value, bool) or not isinstance(value, (int, float)) or not math.isfinite(value):
-        raise _BadLine(line, f"{field} must be a time: a number, or a text such as 2026-12-01T09:30:00.125Z")
+        raise BadLine(line, f"{field} must be a time: a number, or a text such as 2026-12-01T09:30:00.125Z")
     return value
 
 

@@ -8,18 +8,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal, TypeAlias
 
-from spec.language import IonianError
-
 Value: TypeAlias = "str | int | None"
 Outcome: TypeAlias = Literal["ok", "fail", "unknown"]
-
-
-class HistoryError(IonianError):
-    """A file that is not a history of its format. The message reads `file:line: what was found; what is expected`."""
-
-    def __init__(self, message: str, file: str, line: int = 0) -> None:
-        self.message, self.file, self.line = message, file, line
-        super().__init__(f"{file}:{line}: {message}" if line else f"{file}: {message}")
 
 
 @dataclass(frozen=True, slots=True)

@@ -105,9 +105,8 @@ class Model(ABC):
         if len(operation.arguments) != arity:
             return f"{operation.function} takes {arity} argument{'' if arity == 1 else 's'}; got {len(operation.arguments)}"
         values = (*operation.arguments, *([operation.result] if operation.outcome == "ok" and operation.function == self.read else ()))
-        wrong = next((v for v in values if not self.is_value(v)), self)
-        if not isinstance(wrong, Model):
-            return f"the {self.name} model cannot hold {shown(wrong)}; it holds {self.holds}"
+        if wrong := [v for v in values if not self.is_value(v)]:
+            return f"the {self.name} model cannot hold {shown(wrong[0])}; it holds {self.holds}"
         return None
 
     def is_value(self, value: Value) -> bool:

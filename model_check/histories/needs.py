@@ -15,6 +15,7 @@ An update is *idle* if it creates no needed value. If it needs no value itself, 
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 
 from model_check.histories.history import Operation, Value
@@ -41,11 +42,9 @@ class Needs:
         self.last: dict[Update, int] = {}
         self.first: dict[Value, Update] = {}
         self.idle: frozenset[Update] = frozenset()
-        counts: dict[Update, int] = {}
+        counts = Counter(update_of(o) for o in operations if o.function != model.read)
         needed: dict[Value, int] = {}
         for operation, number in zip(operations, numbers, strict=True):
-            if operation.function != model.read:
-                counts[update_of(operation)] = counts.get(update_of(operation), 0) + 1
             for value in model.required(operation):
                 needed[value] = max(number, needed.get(value, _NONE))
         sources = _all_sources(needed, operations, model)

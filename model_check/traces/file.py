@@ -2,45 +2,28 @@
 
 from __future__ import annotations
 
-import codecs
 import gzip
 import io
 import json
 import shutil
 import sys
 import tempfile
-import zlib
-from collections import Counter
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from spec.language import IonianError
+from model_check.behaviour.input_lines import BadLine, InputError, numbered_lines, quoted, strict_json
 
 if TYPE_CHECKING:
     from _typeshed import WriteableBuffer
 
-LONGEST_LINE = 1 << 20
-"""In bytes."""
 LONGEST_FILE = 1 << 31
 """In bytes, after decompression."""
 GREATEST = (1 << 63) - 1
 STANDARD_INPUT = Path("-")
 
 T = TypeVar("T")
-
-
-class TraceError(IonianError):
-    """A trace that cannot be read: `file:line: what is wrong`."""
-
-
-class BadLine(Exception):
-    """A malformed line, or a field of it. The message reads: field, then fault."""
-
-    def __init__(self, line: int, field: str, fault: str) -> None:
-        self.line, self.field, self.fault = line, field, fault
-        super().__init__(fault)
 
 
 class _Decompressed(io.RawIOBase):
@@ -76,8 +59,8 @@ class _Decompressed(io.RawIOBase):
 class TraceFile:
     """The non-blank lines of a file, numbered from 1. A compressed file is decompressed, and a byte order mark is skipped.
 
-    A killed process leaves half a line at the end of its file. That half line is left out. Iterating raises TraceError if the file is
-    unreadable or too large. `at_its_place` turns BadLine, raised here or by a decoder, into a TraceError.
+    A killed process leaves half a line at the end of its file. That half line is left out. Iterating raises InputError if the file is
+    unreadable or too large. `at_its_place` turns BadLine, raised here or by a decoder, into an InputError.
 
     Attributes:
         path: The file, as the user names it.
@@ -92,30 +75,22 @@ class TraceFile:
         self.breaks_off = False
 
     def __iter__(self) -> Iterator[tuple[int, str]]:
-        number = total = 0
+        total = 0
         with self._open() as file:
-            while data := file.readline(LONGEST_LINE + 1):
-                number, total = number + 1, total + len(data)
-                if len(data) > LONGEST_LINE:
-                    raise BadLine(number, "", f"the line is longer than {LONGEST_LINE:,} bytes")
+            for number, text, data in numbered_lines(file):
+                total += len(data)
                 if total > LONGEST_FILE:
-                    raise BadLine(number, "", f"the file is longer than {LONGEST_FILE:,} bytes; split the trace")
-                ended = data.endswith(b"\n")
-                try:
-                    # Half a character at the end of an incomplete file is allowed.
-                    text = codecs.utf_8_decode(data, "strict", ended)[0].removeprefix("\ufeff").strip()
-                except UnicodeDecodeError:
-                    raise BadLine(number, "", "the line is not UTF-8 text") from None
-                if number > 1 and not ended and _is_half_an_object(text):
+                    raise BadLine(number, f"the file is longer than {LONGEST_FILE:,} bytes; split the trace")
+                if number > 1 and not data.endswith(b"\n") and _is_half_an_object(text):
                     self.cut_off = number
                 elif text:
                     yield number, text
             self.breaks_off = isinstance(file.raw, _Decompressed) and file.raw.breaks_off
 
     def check_complete(self) -> None:
-        """Raise TraceError if a compressed file breaks off. Nobody knows how much is missing, so the rest must not pass as the whole."""
+        """Raise InputError if a compressed file breaks off. Nobody knows how much is missing, so the rest must not pass as the whole."""
         if self.breaks_off:
-            raise TraceError(f"{self.path}: the compressed file ends too early; copy it again, or unpack it with `gzip -dc` to check what is there")
+            raise InputError(f"{self.path}: the compressed file ends too early; copy it again, or unpack it with `gzip -dc` to check what is there")
 
     def _open(self) -> io.BufferedReader:
         file = self.content.open("rb")
@@ -148,58 +123,15 @@ def _is_half_an_object(text: str) -> bool:
     return False
 
 
-def _unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    found = dict(pairs)
-    if len(found) < len(pairs):
-        twice, _ = Counter(key for key, _ in pairs).most_common(1)[0]
-        raise BadLine(0, quoted(twice), "appears twice in one object")
-    return found
-
-
-def _no_number(word: str) -> None:
-    raise BadLine(0, word, "is not a number in JSON")
-
-
-# Shared by all lines, because creating a decoder takes as long as reading a short line.
-_DECODER = json.JSONDecoder(object_pairs_hook=_unique, parse_constant=_no_number)
-
-
 def json_object(line: int, source: str) -> dict[str, Any]:
     """The JSON object of a line. Raises BadLine if there is none, if a key appears twice, or if a number is NaN or infinite."""
     try:
-        found = _DECODER.decode(source)
-    except BadLine as bad:
-        raise BadLine(line, bad.field, bad.fault) from None
+        found = strict_json(line, source)
     except (ValueError, RecursionError):
         found = None
     if not isinstance(found, dict):
-        raise BadLine(line, "", "the line is not a JSON object; write one complete object in each line")
+        raise BadLine(line, "the line is not a JSON object; write one complete object in each line")
     return found
-
-
-class at_its_place:  # noqa: N801  # a context manager, used like a function
-    """Turns BadLine and errors of reading into a TraceError that names the file."""
-
-    def __init__(self, path: Path) -> None:
-        self.name = str(path).encode("utf-8", "backslashreplace").decode()
-
-    def __enter__(self) -> None:
-        return None
-
-    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
-        match error:
-            case BadLine():
-                raise TraceError(f"{self.name}:{error.line}: {error.field}{' ' if error.field else ''}{error.fault}") from None
-            case gzip.BadGzipFile() | EOFError() | zlib.error():
-                raise TraceError(f"{self.name}: cannot be decompressed: the file is damaged or cut off") from None
-            case OSError():
-                raise TraceError(f"{self.name}: cannot be read: {error.strerror}") from None
-
-
-def quoted(value: object) -> str:
-    """A value as the file shows it, shortened if it is long."""
-    text = json.dumps(value)
-    return text if len(text) <= 40 else text[:37] + "..."
 
 
 def field(line: int, found: Mapping[str, Any], name: str, kind: type[T], where: str = "") -> T:
@@ -219,11 +151,6 @@ def number(line: int, found: Mapping[str, Any], name: str, where: str = "") -> i
     if not 0 <= value <= GREATEST:
         raise BadLine(line, where + name, f"must be from 0 to 2⁶³ - 1; got {quoted(value)}")
     return value
-
-
-def text(line: int, found: Mapping[str, Any], name: str, where: str = "") -> str:
-    """A field that is text."""
-    return field(line, found, name, str, where)
 
 
 def one_of(line: int, found: Mapping[str, Any], name: str, choices: tuple[str, ...], where: str = "") -> str:

@@ -47,6 +47,10 @@ class InvalidLine:
     presumed: bool = False
 
 
+Findings = tuple[Verdict, int, InvalidLine | None]
+"""The verdict on a trace, the number of valid events, and the first invalid line."""
+
+
 def by_kind(lines: Iterable[InvalidLine], nodes: Sequence[str]) -> list[list[InvalidLine]]:
     """Groups of lines with the same reason, apart from nodes and numbers. The kind that appears first comes first."""
     varies = re.compile("|".join([*(rf"\b{re.escape(name)}\b" for name in nodes), r"\[.*\]", r"\d+", r"entries # to #"]))

@@ -23,9 +23,9 @@ from impl.multi_paxos import Vote
 from impl.paxos import Ballot, Proposal
 from impl.raft import Entries, Snapshot
 from model_check.behaviour import itf
+from model_check.behaviour.input_lines import InputError
 from model_check.behaviour.trace import Origin, Trace
 from model_check.histories import MODELS, read_history
-from model_check.histories.formats import HistoryError
 from spec.consensus import Consensus
 from spec.language import IonianError, Scope
 
@@ -34,7 +34,7 @@ def history(format_name: str, model: str) -> Callable[[bytes], None]:
     """A file of a format."""
 
     def take(data: bytes) -> None:
-        with tempfile.TemporaryDirectory() as folder, contextlib.suppress(HistoryError):
+        with tempfile.TemporaryDirectory() as folder, contextlib.suppress(InputError):
             file = Path(folder) / "history"
             file.write_bytes(data)
             read_history(file, format_name, MODELS[model])

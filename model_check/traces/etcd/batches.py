@@ -14,18 +14,9 @@ _UNTRACED: tuple[tuple[str, int], ...] = ()
 """An untraced change that names no node: it ends a joint configuration, or only updates what the cluster stores about a node."""
 
 
-def replicate(replay: Replay, event: Event, n: Node) -> None:
-    """A leader accepts a command."""
-    _accept(replay, event, n, None)
-
-
-def change_conf(replay: Replay, event: Event, n: Node) -> None:
-    """A leader accepts a change of members."""
-    _accept(replay, event, n, event.changes)
-
-
-def _accept(replay: Replay, event: Event, n: Node, item: Proposal) -> None:
+def accept(replay: Replay, event: Event, n: Node) -> None:
     """Check that a proposal can be appended, and keep it until its batch is complete. Its line comes before the batch is appended."""
+    item = event.changes if event.name == "ChangeConf" else None
     batch = replay.phases[n].batch
     if not batch and not replay.run.peek("opening", n):
         replay.settle(n)
@@ -76,12 +67,9 @@ def _append(replay: Replay, event: Event, n: Node, batch: tuple[Proposal, ...], 
     replay.now(n, batch=())
     if replay.run.peek("handling", n) is not None:
         replay.settle(n)
-    mark = replay.run.mark()
     for item in batch:
         _propose(replay, n, item, joint)
-    replay.take("acknowledge", n)
-    replay.shows(event, n, "acknowledge")
-    replay.made(event, mark, "acknowledge")
+    replay.send(event, "acknowledge", n)
 
 
 def _propose(replay: Replay, n: Node, item: Proposal, joint: bool) -> int:

@@ -24,7 +24,7 @@ from model_check.traces.etcd.explanations import ways
 from model_check.traces.etcd.initial_state import initial_state
 from model_check.traces.etcd.lines import Event, WireMessage
 from model_check.traces.etcd.state import Phase, Replay, Way
-from model_check.traces.verdict import InvalidLine, TraceMismatch, Verdict
+from model_check.traces.verdict import Findings, InvalidLine, TraceMismatch
 from spec.etcd_raft.records import ConfigAt, Node
 from spec.language import Step
 from spec.replicated_log import Index
@@ -65,10 +65,6 @@ class _Choice:
     led: set[Outcome] = field(default_factory=set)
 
 
-Findings = tuple[Verdict, int, InvalidLine | None]
-"""The verdict on a trace, the number of valid events, and the first invalid line."""
-
-
 def behaviour(events: list[Event], most: int) -> tuple[Trace, tuple[str, ...]]:
     """The last steps of the spec up to the farthest line that was reached, at most so many, and the names of the nodes in the trace."""
     checker = TraceChecker(events)
@@ -88,17 +84,14 @@ def _steps_with_lines(run: Run) -> list[tuple[Step, int]]:
 def check_all(events: list[Event]) -> tuple[Findings, tuple[InvalidLine, ...]]:
     """Check a trace, and go on behind each invalid line. Uses the heuristic."""
     checker, found = TraceChecker(events), list[InvalidLine]()
-    first: Findings | None = None
-    while True:
-        findings = checker.check()
-        verdict, _, line = findings
-        first = first or findings
-        if verdict == "valid" or line is None:
-            return first, tuple(found)
+    verdict, _, line = first = checker.check()
+    while line is not None:
         found.append(line)
         if verdict == "undecided":
-            return first, tuple(found)
+            break
         checker.go_on()
+        verdict, _, line = checker.check()
+    return first, tuple(found)
 
 
 def check(events: list[Event]) -> Findings:
@@ -130,7 +123,6 @@ class TraceChecker:
         self.replay = Replay(events)
         self.uses_heuristic = uses_heuristic
         self.used_heuristic = False
-        self.retries = 0
         self.farthest = -1
         self.invalid_line: InvalidLine | None = None
         self.farthest_steps: list[tuple[Step, int]] = []
@@ -138,6 +130,11 @@ class TraceChecker:
         """Those before the present line."""
         self._before = self.replay.run.state, self._phases
         """The state before the farthest invalid line."""
+        self._forget_choices()
+
+    def _forget_choices(self) -> None:
+        """Make the explanations of all lines so far final."""
+        self.retries = 0
         self._choices: list[_Choice] = []
         # The choices on which nodes, messages and configurations depend.
         self._past: dict[Node, Choices] = dict.fromkeys(self.replay.phases, _NONE)
@@ -169,10 +166,7 @@ class TraceChecker:
         replay.run, replay.phases, replay.position = Run(replay.cluster.protocol, state), phases, self.farthest
         take_as_given(replay, self.events[self.farthest])
         replay.position += 1
-        self._choices.clear()
-        self._failed.clear()
-        self._irrelevant.clear()
-        self._past, self._origin, self.retries = dict.fromkeys(replay.phases, _NONE), {}, 0
+        self._forget_choices()
 
     def _choice_here(self) -> _Choice:
         """The present line with its possible explanations."""
@@ -181,18 +175,10 @@ class TraceChecker:
         replay.quiet = replay.position <= self.farthest
         self._phases = dict(replay.phases)
         found = ways(replay, event, replay.cluster.nodes[event.node])
-        several = len(found) > 1
-        choice = _Choice(
-            replay.position,
-            replay.run.mark(),
-            self._phases if several else {},
-            dict(self._past) if several else {},
-            iter(found),
-            self._depends_on(event) if several else _NONE,
-        )
-        if several:
-            self._choices.append(choice)
-        return choice
+        if len(found) <= 1:
+            return _Choice(replay.position, replay.run.mark(), {}, {}, iter(found), _NONE)
+        self._choices.append(_Choice(replay.position, replay.run.mark(), self._phases, dict(self._past), iter(found), self._depends_on(event)))
+        return self._choices[-1]
 
     def _finds_way(self, choice: _Choice) -> bool:
         """Try the remaining explanations of a line. If all fail, remove the line from the choices."""
@@ -201,10 +187,10 @@ class TraceChecker:
         refusal: TraceMismatch | None = None
         applied = replay.run.peek("applied", replay.cluster.nodes[event.node])
         for way in choice.ways:
-            vain = self._known_failure(choice.position, way.args)
-            if vain is not None:
-                choice.blamed |= vain[0]
-                choice.led.add(vain[1])
+            known = self._known_failure(choice.position, way.args)
+            if known is not None:
+                choice.blamed |= known[0]
+                choice.led.add(known[1])
                 continue
             try:
                 way()

@@ -5,12 +5,13 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from functools import cached_property
+from itertools import takewhile
 from typing import Any
 
 from model_check.behaviour.run import Run
-from model_check.traces.etcd.lines import MOST_NODES, NOBODY, Event, WireMessage
+from model_check.traces.etcd.lines import ACTIONS, MOST_NODES, NOBODY, Event, WireMessage
 from spec.etcd_raft.protocol import EtcdRaft
 from spec.etcd_raft.records import Change, Config, Kind, Message, Node, Write
 from spec.language import Scope, Set
@@ -33,14 +34,15 @@ class TracedCluster:
 
     def __init__(self, events: list[Event]) -> None:
         self.events = events
-        self._next = _following(events)
+        self._positions: dict[int, list[int]] = {}
+        """The positions of each node's lines."""
+        for position, event in enumerate(events):
+            self._positions.setdefault(event.node, []).append(position)
         self.peers = self._founding_peers()
         numbers = sorted(set(self.peers).union(*(event.nodes for event in events)))
         self.nodes = {number: Node(i) for i, number in enumerate(numbers)}
         self.ids = {node: number for number, node in self.nodes.items()}
         self.protocol = EtcdRaft(Scope(node=max(len(numbers), 1), term=_UNBOUNDED, index=_UNBOUNDED, slot=_UNBOUNDED))
-        self._lines_of = _lines_of(events)
-        self._position = {event.line: position for position, event in enumerate(events)}
         self._shown: dict[frozenset[Node], tuple[int, ...]] = {}
         self._asked = self._first_pre_votes()
 
@@ -113,35 +115,24 @@ class TracedCluster:
 
     # --- looking ahead
 
-    def following(self, position: int) -> Event | None:
-        """The next line of the same node."""
-        found = self._next[position]
-        return None if found is None else self.events[found]
+    def lines_of(self, node: int, position: int) -> Iterator[Event]:
+        """The lines of a node after a position."""
+        own = self._positions.get(node, [])
+        return (self.events[own[i]] for i in range(bisect_right(own, position), len(own)))
 
-    def next_line_of(self, n: Node, position: int) -> Event | None:
-        """The next line of node `n` after `position`."""
-        lines = self._lines_of.get(self.ids[n], [])
-        found = bisect_right(lines, position)
-        return self.events[lines[found]] if found < len(lines) else None
-
-    def after(self, event: Event) -> Event | None:
-        """The next line of the same node as `event`."""
-        return self.following(self._position[event.line])
+    def later(self, position: int, *ends: str) -> Iterator[Event]:
+        """The next lines of the same node. They stop before a line with a name in `ends`."""
+        return takewhile(lambda event: event.name not in ends, self.lines_of(self.events[position].node, position))
 
     def next_append(self, position: int, target: int) -> WireMessage | None:
         """The next MsgApp that the leader at `position` sends to `target`; None if it sends none before it loses its role."""
-        event = self.following(position)
-        while event is not None and event.role == "StateLeader":
-            m = event.message
-            if m is not None and m.type == "MsgApp" and m.target == target and event.name == "SendAppendEntriesRequest":
-                return m
-            event = self.after(event)
-        return None
+        leading = takewhile(lambda event: event.role == "StateLeader", self.later(position))
+        sent = (event.wire for event in leading if event.name == "SendAppendEntriesRequest")
+        return next((m for m in sent if m.type == "MsgApp" and m.target == target), None)
 
     def outgoing_after(self, position: int) -> tuple[int, ...] | None:
         """The outgoing voters in the node's next line; None if there is no next line, or if the node restarts."""
-        following = self.following(position)
-        return None if following is None or following.name == "InitState" else following.conf[1]
+        return next((event.conf[1] for event in self.later(position, "InitState")), None)
 
     def has_asked_for_pre_votes(self, position: int) -> bool:
         """Whether the node has ever sent pre-vote requests.
@@ -167,32 +158,22 @@ class TracedCluster:
         The node's own next lines count. Lines of other nodes count only if the change was proposed once.
         """
         old, new, outgoing = (self.shown(before.incoming), self.shown(before.outgoing)), self.shown(after.incoming), self.shown(after.outgoing)
-        following = self.following(position)
-        while following is not None and following.name not in ("Ready", "InitState"):
-            if following.name == "ApplyConfChange" and (following.conf, following.new_conf) == (old, new):
-                return True
-            following = self.after(following)
+        if any(event.name == "ApplyConfChange" and (event.conf, event.new_conf) == (old, new) for event in self.later(position, "Ready", "InitState")):
+            return True
         if before == after or old == (new, outgoing) or self._proposed[change.voters, change.learners, change.removed] > 1:
             return False
         return not self._applied.isdisjoint({(old, new, outgoing), (old, new, None)})
 
     def applies_founding(self, position: int) -> bool:
         """Whether later lines of the node certainly apply a founding entry: they apply a change while only founding entries are committed."""
-        following = self.following(position)
-        while following is not None and following.name != "InitState" and following.commit <= len(self.peers):
-            if following.name == "ApplyConfChange":
-                return True
-            following = self.after(following)
-        return False
+        early = takewhile(lambda event: event.commit <= len(self.peers), self.later(position, "InitState"))
+        return any(event.name == "ApplyConfChange" for event in early)
 
     def repeats_from(self, position: int) -> int:
         """Count the node's lines, from `position` to its next Ready, that apply a change without changing the voters."""
-        count, event = 0, self.events[position]
-        following: Event | None = event
-        while following is not None and following.name not in ("Ready", "InitState") and following.conf == event.conf:
-            count += following.name == "ApplyConfChange" and following.new_conf == following.conf[0]
-            following = self.after(following)
-        return count
+        first = self.events[position]
+        unchanged = takewhile(lambda event: event.name not in ("Ready", "InitState") and event.conf == first.conf, self.lines_of(first.node, position - 1))
+        return sum(event.name == "ApplyConfChange" and event.new_conf == event.conf[0] for event in unchanged)
 
     @cached_property
     def _applied(self) -> frozenset[tuple[Any, ...]]:
@@ -211,18 +192,10 @@ class TracedCluster:
 
     def change(self, changes: tuple[tuple[str, int], ...], joint: bool) -> Change:
         """The spec's change for the changes in a proposal's line."""
-        voters: set[Node] = set()
-        learners: set[Node] = set()
-        removed: set[Node] = set()
-        for action, number in changes:
-            if number == NOBODY:
-                # The application has replaced this change with an empty one.
-                continue
-            node = self.nodes[number]
-            for part in (voters, learners, removed):
-                part.discard(node)
-            {"AddNewServer": voters, "AddLearner": learners, "RemoveServer": removed}[action].add(node)
-        return Change(Set(voters), Set(learners), Set(removed), joint, False)
+        # The last action for a node counts. An action for nobody is one that the application has replaced with an empty one.
+        last = {number: action for action, number in changes if number != NOBODY}
+        voters, removed, learners = (self.members(number for number in last if last[number] == action) for action in ACTIONS)
+        return Change(voters, learners, removed, joint, False)
 
     def joint_or_not(self, changes: tuple[tuple[str, int], ...], n: Node, position: int) -> tuple[bool, ...]:
         """Whether a change may use a joint configuration, likelier answer first.
@@ -258,8 +231,6 @@ class TracedCluster:
         peers: list[int] = []
         for event in self.events:
             if event.name == "ApplyConfChange" and event.term == 1 and event.conf[0] == tuple(sorted(peers)) and len(event.new_conf) == len(peers) + 1:
-                if not peers and event.conf[0]:
-                    break
                 new = set(event.new_conf) - set(peers)
                 if len(new) != 1 or event.commit != event.log:
                     break
@@ -273,28 +244,10 @@ class TracedCluster:
 
         Empty if the lines are not the beginning of a cluster.
         """
-        ends = [event for event, following in zip(self.events, self._next, strict=True) if following is None and event.term == 1]
+        ends = [self.events[last] for *_, last in self._positions.values() if self.events[last].term == 1]
         if not ends or any(event.name not in ("InitState", "BecomeFollower", "ApplyConfChange") for event in self.events):
             return []
         found = [*found, *sorted({event.node for event in ends}.difference(found))]
         named = set().union(*(event.nodes for event in self.events))
         others = min(max(event.log for event in ends) - len(found), MOST_NODES - len(named))
         return [*found, *range(max(named) + 1, max(named) + 1 + others)]
-
-
-def _lines_of(events: list[Event]) -> dict[int, list[int]]:
-    """The positions of each node's lines."""
-    found: dict[int, list[int]] = {}
-    for position, event in enumerate(events):
-        found.setdefault(event.node, []).append(position)
-    return found
-
-
-def _following(events: list[Event]) -> list[int | None]:
-    """For each line, the position of the next line of the same node."""
-    found: list[int | None] = [None] * len(events)
-    latest: dict[int, int] = {}
-    for position in range(len(events) - 1, -1, -1):
-        found[position] = latest.get(events[position].node)
-        latest[events[position].node] = position
-    return found

@@ -75,26 +75,19 @@ def become_leader(replay: Replay, event: Event, n: Node) -> None:
 
 def send_request(replay: Replay, event: Event, n: Node) -> None:
     """A candidate asks a voter for its vote."""
-    _ask(replay, event, n, replay.cluster.nodes[event.wire.target])
+    replay.send(event, "ask", n, replay.cluster.nodes[event.wire.target])
 
 
 def send_response(replay: Replay, event: Event, n: Node) -> None:
     """A node grants or refuses a vote, or a candidate votes for itself."""
     if event.wire.target == event.node:
-        _ask(replay, event, n, n)
+        replay.send(event, "ask", n, n)
         return
     # The library records the vote after it writes the line.
     replay.shows(event, n, "answer_vote")
     mark = replay.run.mark()
     replay.take("answer_vote", n)
     replay.made(event, mark, "answer_vote")
-
-
-def _ask(replay: Replay, event: Event, n: Node, p: Node) -> None:
-    mark = replay.run.mark()
-    replay.take("ask", n, p)
-    replay.shows(event, n, "ask")
-    replay.made(event, mark, "ask")
 
 
 def forget_before_vote(replay: Replay, event: Event, n: Node) -> None:

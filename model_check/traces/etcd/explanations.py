@@ -11,44 +11,32 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from model_check.traces.etcd import batches as etcd_batches
-from model_check.traces.etcd import elections as etcd_elections
-from model_check.traces.etcd import members as etcd_members
-from model_check.traces.etcd import replication as etcd_replication
-from model_check.traces.etcd import starts as etcd_starts
+from model_check.traces.etcd import batches, elections, members, replication, starts
 from model_check.traces.etcd.lines import Event
 from model_check.traces.etcd.state import Replay, Way
 from spec.etcd_raft.records import Node, Role
 
-_WAYS: dict[str, Callable[[Replay, Event, Node], list[Way]]] = {
-    "InitState": etcd_starts.ways_to_start,
-    "ApplyConfChange": etcd_members.ways_to_apply,
-    "ReceiveAppendEntriesRequest": etcd_replication.ways_to_receive,
-    "ReceiveAppendEntriesResponse": etcd_replication.ways_to_receive,
-    "ReceiveRequestVoteRequest": etcd_replication.ways_to_receive,
-    "ReceiveRequestVoteResponse": etcd_replication.ways_to_receive,
-}
 _ONE_WAY: dict[str, Callable[[Replay, Event, Node], None]] = {
-    "BecomeFollower": etcd_elections.become_follower,
-    "BecomeCandidate": etcd_elections.become_candidate,
-    "BecomeLeader": etcd_elections.become_leader,
-    "SendRequestVoteRequest": etcd_elections.send_request,
-    "SendRequestVoteResponse": etcd_elections.send_response,
-    "SendAppendEntriesRequest": etcd_replication.send_request,
-    "SendAppendEntriesResponse": etcd_replication.send_response,
-    "Commit": etcd_replication.commit,
-    "Ready": etcd_replication.ready,
-    "Replicate": etcd_batches.replicate,
-    "ChangeConf": etcd_batches.change_conf,
+    "BecomeFollower": elections.become_follower,
+    "BecomeCandidate": elections.become_candidate,
+    "BecomeLeader": elections.become_leader,
+    "SendRequestVoteRequest": elections.send_request,
+    "SendRequestVoteResponse": elections.send_response,
+    "SendAppendEntriesRequest": replication.send_request,
+    "SendAppendEntriesResponse": replication.send_response,
+    "Commit": replication.commit,
+    "Ready": replication.ready,
+    "Replicate": batches.accept,
+    "ChangeConf": batches.accept,
 }
 
 
 def ways(replay: Replay, event: Event, n: Node) -> list[Way]:
     """The possible explanations of a line, likelier ones first."""
     if event.name != "InitState" and not replay.runs(n):
-        return [partial(etcd_starts.boot, replay, event, n)]
-    if etcd_starts.founds(replay, event, n):
-        return [partial(etcd_starts.found, replay, event, n)]
+        return [partial(starts.boot, replay, event, n)]
+    if starts.founds(replay, event, n):
+        return [partial(starts.found, replay, event, n)]
     found = _of_running(replay, event, n)
     if event.role == "StatePreCandidate" and replay.run.peek("role", n) != Role.PRE_CANDIDATE:
         return [partial(_after_standing, replay, n, way.func, *way.args) for way in found]
@@ -57,14 +45,17 @@ def ways(replay: Replay, event: Event, n: Node) -> list[Way]:
 
 def _of_running(replay: Replay, event: Event, n: Node) -> list[Way]:
     if event.name == "SendAppendEntriesResponse" and event.wire.target == event.node:
-        return etcd_batches.ways_to_append(replay, event, n)
-    several = _WAYS.get(event.name)
-    if several is not None:
-        return several(replay, event, n)
+        return batches.ways_to_append(replay, event, n)
+    if event.name == "InitState":
+        return starts.ways_to_start(replay, event, n)
+    if event.name == "ApplyConfChange":
+        return members.ways_to_apply(replay, event, n)
+    if event.name.startswith("Receive"):
+        return replication.ways_to_receive(replay, event, n)
     return [partial(_ONE_WAY[event.name], replay, event, n)]
 
 
 def _after_standing(replay: Replay, n: Node, explain: Callable[..., None], *arguments: Any) -> None:
     """Explain a line after the node has become pre-candidate, which has no line of its own."""
-    etcd_elections.stand(replay, n)
+    elections.stand(replay, n)
     explain(*arguments)

@@ -2,32 +2,32 @@
 
 from __future__ import annotations
 
+from itertools import dropwhile, islice
 from typing import Any
 
 from model_check.traces.etcd.cluster import TracedCluster
 from model_check.traces.etcd.lines import Event
 from spec.etcd_raft.protocol import EtcdRaft
-from spec.etcd_raft.records import Change, Config, ConfigAt, Disk, Entry, KnownCommit, Slot
+from spec.etcd_raft.records import Change, Config, ConfigAt, Disk, Entry, KnownCommit, Slot, nobody
 from spec.language import Map, Seq, Set, State, Window
 from spec.replicated_log import Index, Term
 
 Preset = tuple[Disk, Index, Config]
 """A disk, a commit index, and the configuration stored on the disk."""
 
-NO_ONE = Config(Set(), Set(), Set(), Set())
-_EMPTY: Preset = (Disk(Term(0), None, Window(Index, 0, ()), Index(0)), Index(0), NO_ONE)
+_EMPTY: Preset = (Disk(Term(0), None, Window(Index, 0, ()), Index(0)), Index(0), nobody())
 
 
 def initial_state(cluster: TracedCluster) -> State:
     """The state of all nodes, as their first lines show it."""
     base = dict(cluster.protocol.initial_state(Set(cluster.nodes.values()), Set(), False).items())
-    presets = {number: _preset(cluster, life) for number, life in _first_lines(cluster.events).items()}
+    presets = {number: _preset(cluster, number) for number in dict.fromkeys(event.node for event in cluster.events)}
     shared = _config_of_all(cluster, presets)
     per_node: dict[str, dict[Any, Any]] = {name: {} for name in ("term", "vote", "log", "compacted", "commit", "config", "applied", "handed_out", "disk")}
-    configs, known_commits = {ConfigAt(Index(0), NO_ONE)}, set()
+    configs, known_commits = {ConfigAt(Index(0), nobody())}, set()
     for number, node in cluster.nodes.items():
         disk, commit, config = presets.get(number, _EMPTY)
-        config = shared if config.incoming else NO_ONE
+        config = shared if config.incoming else nobody()
         configs.add(ConfigAt(disk.compacted, config))
         known_commits.add(KnownCommit(node, Slot(0), commit))
         log = Seq(Index, 0, disk.log.entries)
@@ -41,18 +41,11 @@ def initial_state(cluster: TracedCluster) -> State:
     return EtcdRaft.state_of(**base)  # type: ignore[return-value]  # a state of any protocol to the type checker
 
 
-def _first_lines(events: list[Event]) -> dict[int, list[Event]]:
-    """The first lines of each node that starts."""
-    found: dict[int, list[Event]] = {}
-    for event in events:
-        life = found.setdefault(event.node, [])
-        if len(life) < 3 and (life or event.name == "InitState"):
-            life.append(event)
-    return {number: life for number, life in found.items() if life}
-
-
-def _preset(cluster: TracedCluster, life: list[Event]) -> Preset:
+def _preset(cluster: TracedCluster, node: int) -> Preset:
     """What was on a node's disk before its first start: the disk, a commit index, and the configuration with its voters."""
+    life = list(islice(dropwhile(lambda event: event.name != "InitState", cluster.lines_of(node, -1)), 3))
+    if not life:
+        return _EMPTY
     start = life[0]
     restored = life[1] if len(life) > 1 and life[1].name == "ApplyConfChange" else None
     begun = life[2] if restored and len(life) > 2 and life[2].name == "BecomeFollower" else None
@@ -87,7 +80,7 @@ def _config_of_all(cluster: TracedCluster, presets: dict[int, Preset]) -> Config
         if config.incoming:
             holders = [number for number, (_, _, other) in presets.items() if other.incoming == config.incoming and _is_contacted_early(cluster.events, number)]
             return Config(config.incoming, config.outgoing, cluster.members(holders) - config.incoming - config.outgoing, Set())
-    return NO_ONE
+    return nobody()
 
 
 def _is_contacted_early(events: list[Event], number: int) -> bool:

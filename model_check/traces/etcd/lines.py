@@ -9,10 +9,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from model_check.traces.file import BadLine, field, json_object, number, one_of, quoted, text
+from model_check.behaviour.input_lines import BadLine, quoted
+from model_check.traces.file import field, json_object, number, one_of
 
 ROLES = ("StateFollower", "StatePreCandidate", "StateCandidate", "StateLeader")
-MESSAGES = ("MsgApp", "MsgAppResp", "MsgHeartbeat", "MsgHeartbeatResp", "MsgVote", "MsgVoteResp", "MsgSnap")
 WITH_MESSAGE = {
     "SendAppendEntriesRequest": ("MsgApp", "MsgHeartbeat", "MsgSnap"),
     "ReceiveAppendEntriesRequest": ("MsgApp", "MsgHeartbeat", "MsgSnap"),
@@ -179,7 +179,7 @@ def _own_progress(line: int, prop: Mapping[str, Any]) -> tuple[int, int] | None:
 
 
 def _node(line: int, found: Mapping[str, Any], name: str, where: str, *, nobody: bool = False) -> int:
-    return _identity(line, text(line, found, name, where), where + name, nobody=nobody)
+    return _identity(line, field(line, found, name, str, where), where + name, nobody=nobody)
 
 
 def _nodes(line: int, found: object, where: str) -> tuple[int, ...]:

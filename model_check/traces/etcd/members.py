@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from functools import partial
 from itertools import count
 from typing import Any
@@ -20,9 +19,7 @@ def ways_to_apply(replay: Replay, event: Event, n: Node) -> list[Way]:
     if m is not None and m.kind == Kind.SNAPSHOT:
         return [partial(_restore, replay, event, n, m)]
     late = [partial(_apply_late, replay, event, n)] if replay.phases[n].late else []
-    quiet, replay.quiet = replay.quiet, True
     ways = _ways_to_lead_there(replay, event, n, True) or _ways_to_lead_there(replay, event, n, False)
-    replay.quiet = quiet
     if _founding_left(replay, n) > replay.cluster.repeats_from(replay.position):
         # It is likelier that the node has skipped the founding entries.
         ways.sort(key=lambda way: -way[0])
@@ -37,13 +34,11 @@ def _apply_late(replay: Replay, event: Event, n: Node) -> None:
     replay.shows(event, n, "apply_change")
     change, *others = replay.phases[n].late
     config: Config = replay.run.peek("config", n)
-    gone = config.incoming | config.outgoing | config.learners | config.learners_next
-    if change.joint or change.leave or not change.voters <= config.incoming or not change.learners <= config.learners or change.removed & gone:
+    members = config.incoming | config.outgoing | config.learners | config.learners_next
+    if change.joint or change.leave or not change.voters <= config.incoming or not change.learners <= config.learners or change.removed & members:
         why = f"node {event.node} must not apply this change: the snapshot that it restored already includes it"
         raise TraceMismatch("apply_change", "i > self.applied[n]", why)
-    departs = _wrong_voters(replay, event, n)
-    if departs is not None:
-        raise departs
+    _check_voters(replay, event, n)
     replay.now(n, late=tuple(others))
 
 
@@ -53,26 +48,24 @@ def _ways_to_lead_there(replay: Replay, event: Event, n: Node, ahead: bool) -> l
     With `ahead`, the configuration must also fit the node's next line.
     """
     ways: list[tuple[int, str]] = []
-    mark, phase = replay.run.mark(), replay.phases[n]
-    with suppress(TraceMismatch):
+    with replay.trial():
         replay.settle(n)
         for passed in count():
             found = {action: _leads_to(replay, event, n, action, ahead) for action in ("apply_change", "reject_change")}
             ways += [(passed, a) for a, config in found.items() if config and (a == "apply_change" or config != found["apply_change"])]
             if not _passes_over(replay, n):
                 break
-    replay.run.back(mark)
-    replay.phases[n] = phase
     return ways
 
 
 def _leads_to(replay: Replay, event: Event, n: Node, action: str, ahead: bool) -> Config | None:
     """The configuration after a step; None if it does not fit the line. With `ahead`, it must also fit the node's next line."""
-    mark = replay.run.mark()
-    fits = replay.run.take(action, n) and _wrong_voters(replay, event, n) is None and (not ahead or _fits_ahead(replay, n))
-    config: Config = replay.run.peek("config", n)
-    replay.run.back(mark)
-    return config if fits else None
+    with replay.trial():
+        if replay.run.take(action, n) and (not ahead or _fits_ahead(replay, n)):
+            _check_voters(replay, event, n)
+            config: Config = replay.run.peek("config", n)
+            return config
+    return None
 
 
 def _apply(replay: Replay, event: Event, n: Node, passed: int, action: str) -> None:
@@ -81,9 +74,7 @@ def _apply(replay: Replay, event: Event, n: Node, passed: int, action: str) -> N
     for _ in range(passed):
         _passes_over(replay, n)
     replay.take(action, n)
-    departs = _wrong_voters(replay, event, n)
-    if departs is not None:
-        raise departs
+    _check_voters(replay, event, n)
 
 
 def pass_over(replay: Replay, n: Node, action: str, *arguments: Any) -> int:
@@ -142,22 +133,18 @@ def _rejects(replay: Replay, n: Node) -> bool:
     if i is None or _founding_left(replay, n):
         return False
     change, before = replay.run.peek("log", n)[i - 1].change, replay.run.peek("config", n)
-    mark = replay.run.mark()
-    applied = replay.run.take("apply_change", n)
-    after: Config = replay.run.peek("config", n)
-    replay.run.back(mark)
-    if applied and replay.cluster.is_applied(change, before, after, replay.position):
-        return False
+    with replay.trial():
+        if replay.run.take("apply_change", n) and replay.cluster.is_applied(change, before, replay.run.peek("config", n), replay.position):
+            return False
     return replay.run.take("ignore_change", n)
 
 
-def _wrong_voters(replay: Replay, event: Event, n: Node) -> TraceMismatch | None:
-    """The mismatch if the present voters differ from those in the line; None if they agree."""
+def _check_voters(replay: Replay, event: Event, n: Node) -> None:
+    """Raise TraceMismatch if the present voters differ from those in the line."""
     incoming = replay.cluster.shown(replay.run.peek("config", n).incoming)
-    if event.new_conf == incoming:
-        return None
-    why = f"node {event.node} must have the voters {text(incoming)} after this change, not {text(event.new_conf)}"
-    return TraceMismatch("apply_change", f"newconf == {text(incoming)}", why)
+    if event.new_conf != incoming:
+        why = f"node {event.node} must have the voters {text(incoming)} after this change, not {text(event.new_conf)}"
+        raise TraceMismatch("apply_change", f"newconf == {text(incoming)}", why)
 
 
 def _fits_ahead(replay: Replay, n: Node) -> bool:
@@ -181,4 +168,5 @@ def _restore(replay: Replay, event: Event, n: Node, m: Message) -> None:
                 return
             replay.run.back(mark)
     replay.take("restore", n, (fitting or found)[0])
-    raise _wrong_voters(replay, event, n) or TraceMismatch("restore", "c in self.configs", f"node {event.node} must take its configuration from the snapshot")
+    _check_voters(replay, event, n)
+    raise TraceMismatch("restore", "c in self.configs", f"node {event.node} must take its configuration from the snapshot")

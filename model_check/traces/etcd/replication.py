@@ -85,10 +85,7 @@ def send_response(replay: Replay, event: Event, n: Node) -> None:
         action = "answer_heartbeat"
     else:
         action = "answer_snapshot" if m is not None and m.kind == Kind.SNAPSHOT else "answer_append"
-    mark = replay.run.mark()
-    replay.take(action, n)
-    replay.shows(event, n, action)
-    replay.made(event, mark, action)
+    replay.send(event, action, n)
 
 
 def ways_to_receive(replay: Replay, event: Event, n: Node) -> list[Way]:

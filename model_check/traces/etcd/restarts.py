@@ -91,12 +91,10 @@ def _steps(cluster: TracedCluster, run: Run, start: Event, n: Node, done: int, d
 def _life(cluster: TracedCluster, position: int) -> list[Event]:
     """The node's lines, from a start on, that show what its disk held: up to its next change of configuration or its next start."""
     life = [cluster.events[position]]
-    following = cluster.following(position)
-    while following is not None and following.name != "InitState":
+    for following in cluster.later(position, "InitState"):
         life.append(following)
         if len(life) > 3 and following.name in ("ApplyConfChange", "BecomeCandidate"):
             break
-        following = cluster.after(following)
     return life
 
 

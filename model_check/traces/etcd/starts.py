@@ -21,30 +21,27 @@ def ways_to_start(replay: Replay, event: Event, n: Node) -> list[Way]:
     to the same state as an earlier one are left out, too: a finished write equals a write that was torn at its very end.
     """
     if replay.phases[n].boot == "off":
-        return [partial(_first_start, replay, event, n)]
-    mark = replay.run.mark()
-    pass_over_up_to(replay, n, event.commit)
-    found = restarts(replay.cluster, replay.run, replay.position, n)
-    replay.run.back(mark)
-    fitting: list[Restart] = []
-    led: list[State] = []
+        return [partial(_start, replay, event, n, "start")]
+    with replay.trial():
+        pass_over_up_to(replay, n, event.commit)
+        found = restarts(replay.cluster, replay.run, replay.position, n)
+    fitting: dict[State, Restart] = {}
     for restart in found:
-        state = _leads_to(replay, event, n, restart) if restart.shown == 3 else None
-        if state is not None and state not in led:
-            fitting.append(restart)
-            led.append(state)
-    return [partial(_restart, replay, event, n, restart) for restart in fitting or found]
+        if restart.shown == 3:
+            with replay.trial():
+                _come_back(replay, event, n, restart)
+                fitting.setdefault(replay.run.state, restart)
+    return [partial(_restart, replay, event, n, restart) for restart in fitting.values() or found]
 
 
-def _first_start(replay: Replay, event: Event, n: Node) -> None:
-    _start_shows(replay, event, n, "start")
+def _start(replay: Replay, event: Event, n: Node, action: str) -> None:
+    _start_shows(replay, event, n, action)
     replay.phases[n] = Phase(boot="restore")
 
 
 def _restart(replay: Replay, event: Event, n: Node, restart: Restart) -> None:
     _come_back(replay, event, n, restart)
-    _start_shows(replay, event, n, restart.action)
-    replay.phases[n] = Phase(boot="restore")
+    _start(replay, event, n, restart.action)
 
 
 def _come_back(replay: Replay, event: Event, n: Node, restart: Restart) -> None:
@@ -53,19 +50,6 @@ def _come_back(replay: Replay, event: Event, n: Node, restart: Restart) -> None:
     if restart.vouched is not None:
         replay.take("vouch_for_commit", n, restart.vouched)
     replay.take(restart.action, n, *restart.arguments)
-
-
-def _leads_to(replay: Replay, event: Event, n: Node, restart: Restart) -> State | None:
-    """The state after a restart; None if the restart is not possible."""
-    mark, quiet, replay.quiet = replay.run.mark(), replay.quiet, True
-    try:
-        _come_back(replay, event, n, restart)
-        return replay.run.state
-    except TraceMismatch:
-        return None
-    finally:
-        replay.run.back(mark)
-        replay.quiet = quiet
 
 
 def _start_shows(replay: Replay, event: Event, n: Node, action: str) -> None:

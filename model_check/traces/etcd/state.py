@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
@@ -77,6 +79,24 @@ class Replay:
             raise TraceMismatch(action, "", "")
         raise step_mismatch(self.cluster, self.run, action, arguments)
 
+    def send(self, event: Event, action: str, n: Node, *arguments: Any) -> None:
+        """Take a step that sends a message. Compare the line with the state after it, and with the message."""
+        mark = self.run.mark()
+        self.take(action, n, *arguments)
+        self.shows(event, n, action)
+        self.made(event, mark, action)
+
+    @contextmanager
+    def trial(self) -> Iterator[None]:
+        """A context whose steps are undone at its end. A mismatch ends it early."""
+        mark, phases, quiet = self.run.mark(), dict(self.phases), self.quiet
+        self.quiet = True
+        with suppress(TraceMismatch):
+            yield
+        self.run.back(mark)
+        self.phases.update(phases)
+        self.quiet = quiet
+
     def persist(self, n: Node, count: int) -> None:
         """Finish the node's next `count` writes."""
         for w in self.cluster.writes(self.run, n)[:count]:
@@ -111,7 +131,7 @@ class Replay:
 
         The library's `Node` hands a Ready to the application first, then logs it.
         """
-        following = self.cluster.next_line_of(p, self.position)
+        following = next(self.cluster.lines_of(self.cluster.ids[p], self.position), None)
         if following is None or following.name != "Ready" or self.phases[p].handed_out or not self.runs(p):
             return False
         mark, phase = self.run.mark(), self.phases[p]
@@ -163,4 +183,4 @@ class Replay:
 
     def following(self) -> Event | None:
         """The next line of the same node."""
-        return self.cluster.following(self.position)
+        return next(self.cluster.later(self.position), None)

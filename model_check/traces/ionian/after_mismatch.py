@@ -10,33 +10,26 @@ from collections.abc import Iterator, Sequence
 
 from model_check.traces.ionian.given_disks import MOST_ENTRIES
 from model_check.traces.ionian.lines import Line, Message, Shown
-from model_check.traces.ionian.steps import ROLE_OF, Steps
-from spec.language import Seq, Set, Window
-from spec.raft import AppendEntries, AppendReply, Leadership, RequestVote, Role, VoteReply
+from model_check.traces.ionian.messages import MAKERS
+from model_check.traces.ionian.steps import Steps
+from spec.language import Set, Window
+from spec.raft import AppendEntries, AppendReply, RequestVote, Role, VoteReply
 from spec.replicated_log import Entry, Index, Term
 
 
 def take_as_given(steps: Steps, line: Line) -> None:
     """Put the state that a line shows into the spec's node."""
-    shown, n, run = line.state, steps.nodes[line.node], steps.run
-    assert shown is not None, "a line of this kind shows a state"
+    shown, n, run = line.shown, steps.nodes[line.node], steps.run
     if line.message is not None:
         deliver(steps, line.message)
     log = _log_with(steps, line, shown)
     steps.members.note(shown.last_log_index - len(line.entries), line.entries)
     term = run.peek("current_term", n)
     led = (run.peek("role", n), term) == (Role.LEADER, shown.term)
-    run.assign("current_term", n, Term(shown.term))
-    run.assign("voted_for", n, None if shown.voted_for is None else steps.nodes[shown.voted_for])
-    run.assign("role", n, ROLE_OF[shown.role])
-    run.assign("log", n, Seq(Index, 0, tuple(log)))
-    run.assign("commit_index", n, Index(shown.commit_index))
-    if shown.snapshot_index is not None:
-        run.assign("snapshot_index", n, Index(shown.snapshot_index))
+    steps.assign(n, shown, log)
     if shown.role != "candidate" or shown.term != term:
         run.assign("votes_granted", n, Set({n} if (shown.role, shown.voted_for) == ("candidate", line.node) else ()))
     if shown.role == "leader" and not led:
-        run.add("leaders", Leadership(Term(shown.term), n))
         for p in steps.nodes:
             run.assign("match_index", (n, p), Index(0))
             run.assign("next_index", (n, p), Index(len(log) + 1))
@@ -54,14 +47,8 @@ def deliver(steps: Steps, m: Message) -> None:
     elif isinstance(said, AppendEntries):
         steps.members.note(said.prev_log_index, m.said[2])
     steps.sent[m] = said
-    for kind, variable in (
-        (RequestVote, "vote_requests"),
-        (VoteReply, "vote_replies"),
-        (AppendEntries, "append_requests"),
-        (AppendReply, "append_replies"),
-    ):
-        if isinstance(said, kind):
-            steps.run.add(variable, said)
+    if said is not None:
+        steps.run.add(MAKERS[m.kind][1], said)
 
 
 def _add_messages(steps: Steps, line: Line, shown: Shown, log: Sequence[Entry]) -> None:

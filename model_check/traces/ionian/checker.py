@@ -17,13 +17,13 @@ from model_check.traces.ionian.given_disks import GivenDisk, impossible
 from model_check.traces.ionian.late_messages import Leadership
 from model_check.traces.ionian.lines import Header, Line, Message
 from model_check.traces.ionian.messages import MAKERS, beyond_commit_index, never_in_log, never_led, never_made, never_sent, wrong_values
-from model_check.traces.ionian.pending_lines import PendingLines, state_of_line
+from model_check.traces.ionian.pending_lines import PendingLines
 from model_check.traces.ionian.reasons import APPENDS
 from model_check.traces.ionian.restarts import LimitReached, Restart
 from model_check.traces.ionian.steps import HANDLERS, REPLY_KINDS, Steps
 from model_check.traces.raft_rules import NAMED, REPLIES, TERM_RISES
 from model_check.traces.reasons import short
-from model_check.traces.verdict import InvalidLine, TraceMismatch, Verdict
+from model_check.traces.verdict import Findings, InvalidLine, TraceMismatch, Verdict
 from spec.language import Window
 from spec.raft import AppendEntries, AppendReply
 from spec.replicated_log import Index, Term
@@ -51,14 +51,12 @@ class TraceChecker:
         """The messages sent to each node. The node may have handled one and crashed before it wrote a line."""
         self._sent_at: dict[Message, int] = {}
         """The number of the line that first sent each message."""
-        self._at: Line | None = None
-        """The line that is being explained. It may have waited for a write."""
         self._valid: int | None = None
         """The number of events before the first invalid line."""
         self.goes_on = goes_on
         self.invalid_lines: list[InvalidLine] = []
 
-    def check(self, lines: Iterable[Line]) -> tuple[int, tuple[Verdict, int, InvalidLine | None]]:
+    def check(self, lines: Iterable[Line]) -> tuple[int, Findings]:
         """Check all lines. Returns the number of events, and then the verdict, the number of valid events and the first invalid line."""
         events = 0
         rest = iter(lines)
@@ -85,18 +83,17 @@ class TraceChecker:
 
     def _note(self, mismatch: TraceMismatch) -> None:
         """Add an invalid line to the list."""
-        assert self._at is not None, "a line was being explained"
+        line = self.steps.line
         self.steps.run.back(self.steps.before)
-        self.invalid_lines.append(InvalidLine(self._at.number, self.steps.name(self._at.node), mismatch, self.steps.describe(self._at.node)))
-        self._valid = self._at.position - 1 if self._valid is None else self._valid
+        self.invalid_lines.append(InvalidLine(line.number, self.steps.name(line.node), mismatch, self.steps.describe(line.node)))
+        self._valid = line.position - 1 if self._valid is None else self._valid
 
     def _fails(self, line: Line, mismatch: TraceMismatch, message_only: bool = False) -> None:
         """Note an invalid line. If the check goes on, take the line as given; else raise the mismatch."""
+        if self.goes_on or not self.invalid_lines:
+            self._note(mismatch)
         if not self.goes_on:
-            if not self.invalid_lines:
-                self._note(mismatch)
             raise mismatch
-        self._note(mismatch)
         if line.state is not None and not message_only:
             take_as_given(self.steps, line)
         elif line.message is not None:
@@ -104,7 +101,7 @@ class TraceChecker:
 
     def _begin(self, line: Line) -> None:
         """Make `line` the line to which a mismatch refers."""
-        self._at, self.steps.line, self.steps.before = line, line, self.steps.run.mark()
+        self.steps.line, self.steps.before = line, self.steps.run.mark()
         self.steps.run.line = line.number
 
     def take(self, line: Line) -> None:
@@ -133,15 +130,10 @@ class TraceChecker:
                     self._arrives(line.message)
                 except TraceMismatch as mismatch:
                     self._fails(line, mismatch, message_only=True)
-            if self.header.writes_logged and (pending or self._changes_disk(line)):
+            if self.header.writes_logged and (pending or _on_disk(line.shown) != _on_disk(self.steps.last_shown[line.node])):
                 pending.waiting.append(line)
             else:
                 self.steps.explain(line)
-
-    def _changes_disk(self, line: Line) -> bool:
-        """Whether a line shows a change that a node must write."""
-        before, shown = self.steps.last_shown[line.node], state_of_line(line)
-        return _on_disk(before) != _on_disk(shown)
 
     def _explain_all(self, lines: list[Line]) -> None:
         """Explain lines whose state is on the disk now."""
@@ -163,8 +155,7 @@ class TraceChecker:
     # --- Starting
 
     def _start(self, line: Line, pending: PendingLines) -> None:
-        shown, n = line.state, self.steps.nodes[line.node]
-        assert shown is not None, "a start shows a state"
+        shown, n = line.shown, self.steps.nodes[line.node]
         if not pending.started:
             pending.started = True
             if (fault := impossible(shown)) is not None:
@@ -197,11 +188,10 @@ class TraceChecker:
             if self._is_older(m):
                 deliver(self.steps, m)
                 return
-            assert self._at is not None, "a line receives the message"
             if not self.pending[m.source].started:
                 why = f"no matching send: {self.steps.name(m.source)} has no line before this one. Join the files of all nodes with `ionian trace merge`"
                 raise TraceMismatch(HANDLERS[m.kind], "message in sent", why)
-            raise never_sent(self.steps, m, self._sent_at, self._at.number)
+            raise never_sent(self.steps, m, self._sent_at)
 
     def _is_older(self, m: Message) -> bool:
         """Whether a message may be from before the trace, or reply to one from before."""
@@ -269,7 +259,7 @@ class TraceChecker:
         """Check a refusal. It promises nothing, so it may leave before the write. But some node must have written the term that it names."""
         steps, name = self.steps, self.steps.name(m.source)
         pending = self.pending[line.node].lines
-        own = state_of_line(pending[-1]).term if pending else steps.run.peek("current_term", steps.nodes[m.source])
+        own = pending[-1].shown.term if pending else steps.run.peek("current_term", steps.nodes[m.source])
         if m.term > own:
             why = f"{name} must not send this {m.kind} of term {m.term}: it has reached only term {own}"
             raise TraceMismatch(MAKERS[m.kind][0], f"message.term <= {own}", why, rule=TERM_RISES)

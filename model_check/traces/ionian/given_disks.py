@@ -57,8 +57,7 @@ def given_disks(header: Header, lines: Iterable[Line]) -> dict[int, GivenDisk]:
     claims = _Claims()
     for line in lines:
         if line.event == "start" and line.node not in first:
-            assert line.state is not None, "a start shows a state"
-            first[line.node] = line.state
+            first[line.node] = line.shown
         if len(first) == len(header.nodes) and not any(map(_holds_something, first.values())):
             return {}
         claims.read(line)

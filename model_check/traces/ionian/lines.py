@@ -10,7 +10,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple, TypeAlias
 
-from model_check.traces.file import BadLine, field, json_object, number, one_of, quoted
+from model_check.behaviour.input_lines import BadLine, quoted
+from model_check.traces.file import field, json_object, number, one_of
 from spec.language.errors import did_you_mean
 
 NAME, VERSION = "ionian", 1
@@ -110,6 +111,12 @@ class Line(NamedTuple):
     message: Message | None
     entries: tuple[ShownEntry, ...]
 
+    @property
+    def shown(self) -> Shown:
+        """The state of a line that has one."""
+        assert self.state is not None
+        return self.state
+
 
 def is_header(source: str) -> bool:
     """Whether a line has a `format` field, as every header does."""
@@ -124,7 +131,7 @@ def read_header(line: int, source: str) -> Header:
     """Decode the first line. Raises BadLine if it is not a header of this format."""
     found = json_object(line, source)
     if found.get("format") != NAME:
-        raise BadLine(line, "", NO_HEADER)
+        raise BadLine(line, NO_HEADER)
     _known(line, found, ("format", "version", "nodes", "voters", "commit_quorum", "own_vote", "appends", "writes", NOTE))
     if (version := number(line, found, "version")) != VERSION:
         raise BadLine(line, "version", f"must be {VERSION}; got {version}")
@@ -246,7 +253,7 @@ def _known(line: int, found: Mapping[str, Any], fields: Collection[str], where: 
     if found.keys() - fields:
         name = next(name for name in found if name not in fields)
         nearest = did_you_mean(name, fields)
-        raise BadLine(line, "", f"unknown field {quoted(where + name)}{nearest or f'; put your own data into `{NOTE}`'}")
+        raise BadLine(line, f"unknown field {quoted(where + name)}{nearest or f'; put your own data into `{NOTE}`'}")
 
 
 def _count(line: int, found: Mapping[str, Any], name: str, where: str = "") -> int:

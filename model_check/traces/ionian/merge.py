@@ -13,7 +13,8 @@ import json
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from model_check.traces.file import BadLine, TraceFile, at_its_place
+from model_check.behaviour.input_lines import BadLine, at_its_place
+from model_check.traces.file import TraceFile
 from model_check.traces.ionian.lines import NOTE, Decoder, Header, Line, Message, Shown, is_header, read_header
 
 
@@ -66,7 +67,7 @@ def _with_note(text: str, note: str) -> str:
 def merge(paths: Sequence[Path]) -> Iterator[str]:
     """The lines of one trace. Files with the same node are read one after the other, in the order given.
 
-    Raises TraceError if a file cannot be read, or if its header differs from that of the first file.
+    Raises InputError if a file cannot be read, or if its header differs from that of the first file.
     """
     files = [TraceFile(path) for path in paths]
     header = _common_header(files)
@@ -89,15 +90,13 @@ def merge(paths: Sequence[Path]) -> Iterator[str]:
 
 def _common_header(files: Sequence[TraceFile]) -> Header:
     """The header of the first file. A file that continues another one needs none."""
-    header: Header | None = None
-    for file in files:
+    with at_its_place(files[0].path):
+        header = read_header(*next(iter(files[0]), (1, "")))
+    for file in files[1:]:
         with at_its_place(file.path):
             number, text = next(iter(file), (1, ""))
-            if header is None:
-                header = read_header(number, text)
-            elif is_header(text) and read_header(number, text) != header:
-                raise BadLine(number, "", f"the header must be the same as in {files[0].path}")
-    assert header is not None, "there is a file"
+            if is_header(text) and read_header(number, text) != header:
+                raise BadLine(number, f"the header must be the same as in {files[0].path}")
     return header
 
 

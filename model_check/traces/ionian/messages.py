@@ -44,17 +44,16 @@ _RULES = {
 """The rule of Raft for each kind of message."""
 
 
-def never_sent(steps: Steps, m: Message, sent_at: Mapping[Message, int], line: int) -> TraceMismatch:
+def never_sent(steps: Steps, m: Message, sent_at: Mapping[Message, int]) -> TraceMismatch:
     """The mismatch for a received message that no line has sent, with the most similar message that was sent.
 
     Args:
         steps: The run of the spec.
         m: The message.
         sent_at: The messages sent so far, each with the number of the line that first sent it.
-        line: The number of the line that receives the message.
     """
     alike = {(other.term, *other.said): other for other in sent_at if (other.kind, other.source, other.target) == (m.kind, m.source, m.target)}
-    why = f"no matching send: {steps.name(m.source)} never sent this {m.kind} to {steps.name(m.target)} before line {line}"
+    why = f"no matching send: {steps.name(m.source)} never sent this {m.kind} to {steps.name(m.target)} before line {steps.line.number}"
     if not alike:
         return TraceMismatch(HANDLERS[m.kind], "message in sent", why)
     nearest = alike[_nearest((m.term, *m.said), alike)]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import deque
 from dataclasses import dataclass, field
 
-from model_check.traces.ionian.lines import Line, Shown
+from model_check.traces.ionian.lines import Line
 
 
 @dataclass
@@ -41,16 +41,10 @@ class PendingLines:
     def take_leading(self) -> list[Line]:
         """Remove and return the pending lines up to the last one as leader."""
         lines = self.lines
-        count = next((i for i in range(len(lines), 0, -1) if state_of_line(lines[i - 1]).role == "leader"), 0)
+        count = next((i for i in range(len(lines), 0, -1) if lines[i - 1].shown.role == "leader"), 0)
         rest = count
         for batch in (*self.writing, self.waiting):
             taken = min(rest, len(batch))
             del batch[:taken]
             rest -= taken
         return lines[:count]
-
-
-def state_of_line(line: Line) -> Shown:
-    """The state that a line shows."""
-    assert line.state is not None, "a line of this kind shows a state"
-    return line.state

@@ -99,8 +99,7 @@ def _no_majority(steps: Steps, n: Node, rule: str, deed: str, has: str, supporte
 
 def _unknown_term(steps: Steps, name: str, own: int) -> Reason:
     """The line shows a term that the node cannot have received or started."""
-    assert steps.line is not None and steps.line.state is not None, "a line shows the term"
-    shown = steps.line.state
+    shown = steps.line.shown
     if shown.role != "follower" and shown.voted_for != steps.line.node:
         return _votes_for_another(steps, name, shown)
     if shown.role == "follower":
@@ -115,7 +114,7 @@ def _votes_for_another(steps: Steps, name: str, shown: Shown) -> Reason:
     vote = steps.shown_node(shown.voted_for)
     why = f"{name} must not be {shown.role} of term {shown.term} with voted_for {vote}"
     line = steps.line
-    if line and (line.event, shown.role, shown.voted_for, shown.term - 1) == ("step", "candidate", None, steps.last_shown[line.node].term):
+    if (line.event, shown.role, shown.voted_for, shown.term - 1) == ("step", "candidate", None, steps.last_shown[line.node].term):
         why += '. If it writes its vote in a later step, put "own_vote": "later" into the header'
     return Reason(why, raft_rules.CANDIDATE_VOTES)
 
@@ -144,9 +143,8 @@ class _Wrong:
     """A line with a wrong state, the state before it, and the state that it should show."""
 
     def __init__(self, steps: Steps, line: Line, field: str, by_spec: Shown, denied: bool) -> None:
-        assert line.state is not None, "a line of this kind shows a state"
         self.steps, self.line, self.field, self.by_spec, self.denied = steps, line, field, by_spec, denied
-        self.shown = line.state
+        self.shown = line.shown
         self.before = steps.last_state(line.node)
         self.name = steps.name(line.node)
 

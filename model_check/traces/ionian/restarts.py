@@ -37,8 +37,7 @@ class Restart:
     """
 
     def __init__(self, steps: Steps, line: Line, lost: Sequence[Line], unlogged: Sequence[Message]) -> None:
-        assert line.state is not None, "a start shows a state"
-        self.steps, self.line, self.shown = steps, line, line.state
+        self.steps, self.line, self.shown = steps, line, line.shown
         self.lost, self.unlogged = lost, unlogged
         self.node: Node = steps.nodes[line.node]
         self._tries = 0
@@ -155,6 +154,6 @@ class Restart:
         """Whether a request to the node, or the node itself, may have left this term and vote on its disk."""
         if self.steps.header.writes_logged:
             # A term may be written before the vote for it.
-            return any(line.state is not None and line.state.term == term and voted_for in (None, line.state.voted_for) for line in self.lost)
+            return any(line.shown.term == term and voted_for in (None, line.shown.voted_for) for line in self.lost)
         asked = (m for m in self.unlogged if m.kind == "request_vote" and (m.term, m.source) == (term, voted_for))
         return voted_for is None or voted_for == self.line.node or any(asked)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from typing import Any
@@ -19,7 +19,7 @@ from model_check.traces.ionian.roles import steps_to_role
 from model_check.traces.raft_rules import ENTRIES_OF_ITS_TERM
 from model_check.traces.verdict import TraceMismatch
 from spec.any_raft import AnyRaft
-from spec.language import Map, Scope, Seq, Set, State, Window
+from spec.language import Scope, Seq, Set, State, Window
 from spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role, VoteReply
 from spec.raft import Leadership as Leader
 from spec.replicated_log import Entry, Index, Term, Value
@@ -52,8 +52,8 @@ class Steps:
         """Every message that a line has sent, with the spec's message."""
         self.explains = True
         """Whether a mismatch gives its reason, which is costly. False while other explanations remain."""
-        self.line: Line | None = None
-        """The line that is being explained."""
+        self.line: Line
+        """The line that is being explained. It may have waited for a write."""
         self.before = 0
         """The run's mark before that line."""
         self.last_shown = [Shown(0, None, "follower", 0, 0, 0, 0)] * len(header.nodes)
@@ -68,44 +68,38 @@ class Steps:
         self._entries: dict[ShownEntry, Entry] = {}
         scope = Scope(node=len(header.nodes), term=HUGE, index=HUGE, value=HUGE)
         protocol = AnyRaft(scope, quorums={"node": lambda _: self.quorums(self._acting)})
-        for disk in given.values():
-            self.members.note(0, disk.log)
-        self.run = Run(protocol, self._with_disks(protocol.initial_states()[0], given) if given else None)
+        self.run = Run(protocol)
+        if given:
+            self._start_with(given)
 
-    def _with_disks(self, state: State, given: Mapping[int, GivenDisk]) -> State:
-        """A state in which some nodes have something on their disks."""
-        variables = dict(state.items())
-
-        def fill(name: str, value: Callable[[GivenDisk], Any]) -> None:
-            variables[name] = Map({n: value(given[n.number]) if n.number in given else old for n, old in variables[name].items()})
-            variables[name].freeze()
-
-        fill("current_term", lambda disk: Term(disk.state.term))
-        fill("voted_for", lambda disk: None if disk.state.voted_for is None else self.nodes[disk.state.voted_for])
-        fill("role", lambda disk: ROLE_OF[disk.state.role])
-        fill("log", lambda disk: Seq(Index, 0, tuple(map(self.entry, disk.log))))
-        fill("commit_index", lambda disk: Index(disk.committed))
-        fill("snapshot_index", lambda disk: Index(disk.state.snapshot_index or 0))
-        most = max(given.values(), key=lambda disk: disk.committed)
-        committed = tuple(map(self.entry, most.log[: most.committed]))
-        variables |= {"committed": Seq(Index, 0, committed), "commit_terms": Seq(Index, 0, tuple(entry.term for entry in committed))}
-        self._fill_knowledge(variables, given)
-        leaders = {Leader(Term(disk.state.term), self.nodes[node]) for node, disk in given.items() if disk.state.role == "leader"}
-        variables["leaders"] = variables["leaders"] | leaders
-        return State(tuple(variables), tuple(variables.values()))
-
-    def _fill_knowledge(self, variables: dict[str, Any], given: Mapping[int, GivenDisk]) -> None:
-        """Let candidates and leaders know the votes and the entries that the other disks hold."""
-        votes, match = dict(variables["votes_granted"].items()), dict(variables["match_index"].items())
+    def _start_with(self, given: Mapping[int, GivenDisk]) -> None:
+        """Begin the run with something on some disks. Candidates and leaders know the votes and the entries on the other disks."""
         for node, disk in given.items():
             n, state = self.nodes[node], disk.state
+            self.members.note(0, disk.log)
+            self.assign(n, state._replace(commit_index=disk.committed), [*map(self.entry, disk.log)])
             if state.role == "candidate":
-                votes[n] = Set({self.nodes[p] for p, other in given.items() if (other.state.term, other.state.voted_for) == (state.term, node)})
+                voters = {self.nodes[p] for p, other in given.items() if (other.state.term, other.state.voted_for) == (state.term, node)}
+                self.run.assign("votes_granted", n, Set(voters))
             elif state.role == "leader":
-                match |= {(n, self.nodes[p]): Index(common_length(disk.log, other.log)) for p, other in given.items() if p != node}
-        for name, filled in (("votes_granted", votes), ("match_index", match)):
-            variables[name] = Map(filled)
-            variables[name].freeze()
+                for p in given.keys() - {node}:
+                    self.run.assign("match_index", (n, self.nodes[p]), Index(common_length(disk.log, given[p].log)))
+        most = max(given.values(), key=lambda disk: disk.committed)
+        committed = Seq(Index, 0, tuple(map(self.entry, most.log[: most.committed])))
+        variables = dict(self.run.state.items(), committed=committed, commit_terms=Seq(Index, 0, tuple(entry.term for entry in committed)))
+        self.run = Run(self.run.protocol, State(tuple(variables), tuple(variables.values())))
+
+    def assign(self, n: Node, shown: Shown, log: Sequence[Entry]) -> None:
+        """Give the spec's node a state and a log, without a step."""
+        self.run.assign("current_term", n, Term(shown.term))
+        self.run.assign("voted_for", n, None if shown.voted_for is None else self.nodes[shown.voted_for])
+        self.run.assign("role", n, ROLE_OF[shown.role])
+        self.run.assign("log", n, Seq(Index, 0, tuple(log)))
+        self.run.assign("commit_index", n, Index(shown.commit_index))
+        if shown.snapshot_index is not None:
+            self.run.assign("snapshot_index", n, Index(shown.snapshot_index))
+        if shown.role == "leader":
+            self.run.add("leaders", Leader(Term(shown.term), n))
 
     # --- Words
 
@@ -233,8 +227,7 @@ class Steps:
     def explain(self, line: Line) -> None:
         """Take the steps of a `receive` or `step` line. Raises TraceMismatch if no steps lead to the state shown."""
         self._take_steps(line)
-        assert line.state is not None, "a line of this kind shows a state"
-        self.remember(line.node, line.state)
+        self.remember(line.node, line.shown)
 
     def remember(self, node: int, shown: Shown) -> None:
         """Note what later lines are compared with, besides the spec's state."""
@@ -261,8 +254,8 @@ class Steps:
     def _readings(self, line: Line, said: Said) -> Iterator[Said]:
         """How much of a message a node may handle: all of it, its first entries, or only its term."""
         yield said
-        assert line.state is not None and line.message is not None, "the line receives the message"
-        last, partial = line.state.last_log_index, self.header.partial_appends and line.message.kind == "append_entries"
+        assert line.message is not None, "the line receives the message"
+        last, partial = line.shown.last_log_index, self.header.partial_appends and line.message.kind == "append_entries"
         if partial and isinstance(said, AppendEntries) and said.prev_log_index <= last < said.entries.last:
             # The log may be full. The leader could have sent this shorter message as well, with `send_any_entries`.
             prev = int(said.prev_log_index)
@@ -277,17 +270,17 @@ class Steps:
         if said is not None:
             assert line.message is not None, "a message is handled"
             self.take(action, self.nodes[line.node], said)
-            if line.message.kind == "install_snapshot":
-                self._acknowledge_more(line, line.message)
-            elif line.message.kind == "append_entries" and line.state is not None and line.state.last_log_index == line.message.said[0] - 1:
+            if line.message.kind == "install_snapshot" and line.message.said[0] < self.run.peek("commit_index", self.nodes[line.node]):
+                # A node whose commit index is beyond a snapshot may tell the leader so.
+                self.run.take("acknowledge_committed", self.nodes[line.node])
+            elif line.message.kind == "append_entries" and line.shown.last_log_index == line.message.said[0] - 1:
                 # A node may delete a conflicting entry although it rejects the message.
                 self.run.take("drop_conflict", self.nodes[line.node], said)
         self._approach(line, action, said)
 
     def _is_handled(self, line: Line, m: Message) -> bool:
         """Whether the spec's node must do more with a message than adopt its term."""
-        n, shown = self.nodes[line.node], line.state
-        assert shown is not None, "a line of this kind shows a state"
+        n, shown = self.nodes[line.node], line.shown
         term = self.run.peek("current_term", n)
         match m.kind:
             case "request_vote":
@@ -300,16 +293,9 @@ class Steps:
             case _:
                 return True
 
-    def _acknowledge_more(self, line: Line, m: Message) -> None:
-        """A node whose commit index is beyond a snapshot may tell the leader so."""
-        n = self.nodes[line.node]
-        if m.said[0] < self.run.peek("commit_index", n):
-            self.run.take("acknowledge_committed", n)
-
-    def _approach(self, line: Line, action: str, said: Said = None) -> None:
+    def _approach(self, line: Line, action: str, said: Said) -> None:
         """Take the remaining steps to the state that a line shows."""
-        run, n, shown = self.run, self.nodes[line.node], line.state
-        assert shown is not None, "a line of this kind shows a state"
+        run, n, shown = self.run, self.nodes[line.node], line.shown
         mark = run.mark()
         if shown.term < run.peek("current_term", n):  # no step leads back
             raise self._state_mismatch(line, "term", action, said)

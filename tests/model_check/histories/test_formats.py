@@ -10,7 +10,8 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from model_check.histories import FORMATS, MODELS, HistoryError, formats, read_history
+from model_check.behaviour.input_lines import LONGEST_LINE, InputError
+from model_check.histories import FORMATS, MODELS, formats, read_history
 from model_check.histories.edn import EdnError, parse
 
 JEPSEN = """INFO  jepsen.util - 0\t:invoke\t:write\t3
@@ -96,7 +97,7 @@ KV_LINE = '{{:process 0, :type :{}, :f :{}, :key "a", :value {}}}\n'.format
         ("jepsen", JEPSEN_LINE(":invoke", ":cas", "[" * 100_000), 1, "deep"),
         ("jepsen", JEPSEN_LINE(":invoke", ":append", "1"), 1, 'unknown operation "append"; the register model has read, write, cas'),
         ("jepsen", b"INFO \xff\n", 1, "UTF-8"),
-        ("jepsen", b"x" * (formats.LONGEST_LINE + 1), 1, "longer than"),
+        ("jepsen", b"x" * (LONGEST_LINE + 1), 1, "longer than"),
         ("kv", KV_LINE("invoke", "get", "nil")[:-3], 1, "cannot be read"),
         ("kv", KV_LINE("invoke", "put", "3"), 1, "the kv model cannot hold"),
         ("kv", KV_LINE("invoke", "read", "nil"), 1, 'unknown operation "read"; the kv model has get, put, append'),
@@ -136,7 +137,7 @@ KV_LINE = '{{:process 0, :type :{}, :f :{}, :key "a", :value {}}}\n'.format
 )
 def test_what_cannot_be_read_is_refused_with_its_place(tmp_path: Path, format_name: str, text: str | bytes, line: int, part: str) -> None:
     path = tmp_path / "history"
-    with pytest.raises(HistoryError) as caught:
+    with pytest.raises(InputError) as caught:
         read(path, text, format_name, SAMPLES[format_name][0])
     assert str(caught.value).startswith(f"{path}:{line}: " if line else f"{path}: ")
     assert part in str(caught.value)
@@ -146,20 +147,20 @@ def test_what_cannot_be_read_is_refused_with_its_place(tmp_path: Path, format_na
 
 def test_a_finished_cas_says_whether_it_swapped(tmp_path: Path) -> None:
     swap = OPERATION | {"operation": "cas", "arguments": [1, 2]}
-    with pytest.raises(HistoryError, match="true or false"):
+    with pytest.raises(InputError, match="true or false"):
         read(tmp_path / "h", json.dumps(swap), "ionian", "register")
     assert read(tmp_path / "h", json.dumps(swap | {"result": False}), "ionian", "register")[0].result is False
 
 
 def test_too_many_operations(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(formats, "MOST_OPERATIONS", 3)
-    with pytest.raises(HistoryError, match=":4: more than 3 operations"):
+    with pytest.raises(InputError, match=":4: more than 3 operations"):
         read(tmp_path / "h", IONIAN, "ionian", "kv")
 
 
 @pytest.mark.parametrize("path", ["missing", ".", "/dev/zero"])
 def test_paths_that_are_no_history(tmp_path: Path, path: str) -> None:
-    with pytest.raises(HistoryError):
+    with pytest.raises(InputError):
         read_history(tmp_path / path, "jepsen", MODELS["register"])
 
 
@@ -186,7 +187,7 @@ def test_a_decoder_raises_nothing_but_its_own_error(tmp_path: Path, format_name:
     @given(_edits(sample), st.sampled_from([model, *MODELS]))
     def decode(data: bytes, chosen: str) -> None:
         # Any other exception fails the test.
-        with contextlib.suppress(HistoryError):
+        with contextlib.suppress(InputError):
             operations = read(tmp_path / "h", data, format_name, chosen)
             assert all(MODELS[chosen].fault(o) is None for o in operations)
 

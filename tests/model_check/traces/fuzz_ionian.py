@@ -13,7 +13,7 @@ from pathlib import Path
 import atheris
 
 with atheris.instrument_imports(include=["model_check.traces"]):
-    from model_check.traces.file import TraceError
+    from model_check.behaviour.input_lines import InputError
     from model_check.traces.validate import check_trace
 
 from tests.model_check.traces.ionian_traces import ELECTION, HEADER, LOGGED, REPLICATION
@@ -24,7 +24,7 @@ def one_input(data: bytes) -> None:
     FILE.write_bytes(data)
     try:
         result = check_trace(FILE)
-    except TraceError:
+    except InputError:
         return
     if result.verdict not in ("valid", "invalid", "undecided"):
         raise AssertionError(result)

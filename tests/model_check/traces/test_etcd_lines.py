@@ -12,8 +12,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from model_check.behaviour.input_lines import LONGEST_LINE, InputError, at_its_place
 from model_check.traces.etcd.lines import MOST_NODES, read_etcd_events
-from model_check.traces.file import LONGEST_LINE, TraceError, TraceFile, at_its_place
+from model_check.traces.file import TraceFile
 from model_check.traces.validate import check_trace
 
 GOOD = {
@@ -93,7 +94,7 @@ def changed(path: str, value: object) -> str:
     ],
 )
 def test_a_wrong_field_is_named(field: str, value: object, fault: str, tmp_path: Path) -> None:
-    with pytest.raises(TraceError) as raised:
+    with pytest.raises(InputError) as raised:
         read("\n" + changed(field, value), tmp_path)
     assert f"lines.ndjson:2: event.{field}" in str(raised.value)
     assert fault in str(raised.value)
@@ -117,7 +118,7 @@ def test_a_wrong_field_is_named(field: str, value: object, fault: str, tmp_path:
     ids=range(11),
 )
 def test_a_line_that_cannot_be_read_is_named(line: str | bytes, fault: str, tmp_path: Path) -> None:
-    with pytest.raises(TraceError) as raised:
+    with pytest.raises(InputError) as raised:
         read(line, tmp_path)
     assert "lines.ndjson:1: " in str(raised.value)
     assert fault in str(raised.value)
@@ -125,17 +126,17 @@ def test_a_line_that_cannot_be_read_is_named(line: str | bytes, fault: str, tmp_
 
 def test_the_line_with_one_server_too_many_is_named(tmp_path: Path) -> None:
     lines = [changed("conf", [[str(n) for n in nodes], []]) for nodes in (range(1, MOST_NODES + 1), [MOST_NODES + 1])]
-    with pytest.raises(TraceError, match=r"lines.ndjson:2: event names one node too many: a trace can have at most 128 nodes"):
+    with pytest.raises(InputError, match=r"lines.ndjson:2: event names one node too many: a trace can have at most 128 nodes"):
         read("\n".join(lines), tmp_path)
 
 
 def test_a_line_of_a_hundred_million_bytes_is_not_kept(tmp_path: Path) -> None:
-    with pytest.raises(TraceError, match="is longer than"):
+    with pytest.raises(InputError, match="is longer than"):
         read(gzip.compress(b'{"tag": "trace", "event": "' + b"x" * 100_000_000, 1), tmp_path, "lines.ndjson.gz")
 
 
 def test_a_damaged_archive_is_said_to_be_one(tmp_path: Path) -> None:
-    with pytest.raises(TraceError, match="damaged or cut off"):
+    with pytest.raises(InputError, match="damaged or cut off"):
         read(gzip.compress(json.dumps(GOOD).encode())[:-8] + bytes(8), tmp_path, "lines.ndjson.gz")
 
 
@@ -163,7 +164,7 @@ def test_whatever_stands_anywhere_in_a_line_there_is_a_verdict_or_a_trace_error(
     line[last] = data.draw(JUNK)
     path = tmp_path_factory.getbasetemp() / "anywhere.ndjson"
     path.write_text("".join(json.dumps(x) + "\n" for x in lines), encoding="utf-8")
-    with contextlib.suppress(TraceError):
+    with contextlib.suppress(InputError):
         assert check_trace(path, "etcd").verdict in ("valid", "invalid", "undecided")
 
 
@@ -172,5 +173,5 @@ def test_whatever_stands_anywhere_in_a_line_there_is_a_verdict_or_a_trace_error(
 def test_whatever_bytes_a_file_holds_are_events_or_a_trace_error(junk: bytes, whole: bool, tmp_path_factory: pytest.TempPathFactory) -> None:
     path = tmp_path_factory.getbasetemp() / ("bytes.ndjson" if whole else "bytes.ndjson.gz")
     path.write_bytes(b'{"tag": "trace", ' + junk if whole else junk)
-    with contextlib.suppress(TraceError), at_its_place(path):
+    with contextlib.suppress(InputError), at_its_place(path):
         read_etcd_events(TraceFile(path))

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from model_check.traces.file import BadLine
+from model_check.behaviour.input_lines import BadLine
 from model_check.traces.ionian.checker import TraceChecker
 from model_check.traces.ionian.given_disks import given_disks
 from model_check.traces.ionian.lines import EVENTS, MESSAGES, STATE_FIELDS, WITH_MESSAGE, WITH_STATE, read_header, read_lines

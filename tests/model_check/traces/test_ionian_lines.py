@@ -17,7 +17,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ionian.cli.main import run
-from model_check.traces.file import TraceError
+from model_check.behaviour.input_lines import InputError
 from model_check.traces.validate import check_trace
 from tests.model_check.traces.ionian_traces import ASKED, ELECTION, HEADER, LEADS, LOGGED, REPLICATION, STARTS, call, message, receive, send, start, step
 
@@ -32,7 +32,7 @@ def refused_with(text: str | bytes, folder: Path) -> str:
     """The message of the error, without the file's name."""
     path = folder / "t.ndjson"
     path.write_bytes(text if isinstance(text, bytes) else text.encode())
-    with pytest.raises(TraceError) as error:
+    with pytest.raises(InputError) as error:
         check_trace(path, "ionian")
     return str(error.value).removeprefix(f"{path}:")
 
@@ -218,7 +218,7 @@ def test_a_line_of_a_hundred_megabytes_is_not_read(tmp_path: Path) -> None:
         file.write(lines(HEADER) + '{"note": "')
         for _ in range(100):
             file.write("x" * (1 << 20))
-    with pytest.raises(TraceError, match="2: the line is longer than 1,048,576 bytes"):
+    with pytest.raises(InputError, match="2: the line is longer than 1,048,576 bytes"):
         check_trace(path)
 
 
@@ -250,7 +250,7 @@ def test_the_largest_cluster_is_checked_in_time(tmp_path: Path) -> None:
 def test_a_cut_off_archive(tmp_path: Path) -> None:
     path = tmp_path / "cut.ndjson.gz"
     path.write_bytes(b"\x1f\x8b\x08\x00")
-    with pytest.raises(TraceError, match="cannot be decompressed"):
+    with pytest.raises(InputError, match="cannot be decompressed"):
         check_trace(path)
 
 
@@ -283,7 +283,7 @@ def test_whatever_a_line_holds_there_is_a_verdict_or_an_error(data: st.DataObjec
     part[data.draw(st.sampled_from(sorted(part)))] = data.draw(objects())
     path = tmp_path_factory.getbasetemp() / "fuzzed.ndjson"
     path.write_text(lines(*trace))
-    with contextlib.suppress(TraceError):
+    with contextlib.suppress(InputError):
         assert check_trace(path, "ionian").verdict in ("valid", "invalid", "undecided")
 
 

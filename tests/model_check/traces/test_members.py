@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from model_check.traces.file import TraceError
+from model_check.behaviour.input_lines import InputError
 from model_check.traces.validate import check_trace
 from tests.model_check.traces.ionian_traces import HEADER, LEADS, REPLICATION, Line, call, checked, message, receive, send, start, step, stored
 
@@ -180,6 +180,6 @@ def test_a_recorded_run_of_pysyncobj(tmp_path: Path) -> None:
     ],
 )
 def test_a_configuration_that_is_none(header: Line, entry: Line, message: str, tmp_path: Path) -> None:
-    with pytest.raises(TraceError) as error:
+    with pytest.raises(InputError) as error:
         checked([FIVE | header, start("a", entries=[entry])], tmp_path)
     assert str(error.value).endswith(f"trace.ndjson:{message}")

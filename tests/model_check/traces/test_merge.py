@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.traces.file import TraceError
+from model_check.behaviour.input_lines import InputError
 from model_check.traces.ionian.merge import merge
 from model_check.traces.validate import check_trace
 from tests.model_check.traces.ionian_traces import HEADER, LEADS, LOGGED, MANY_CRASHES, REPLICATION, STARTS, Line, send, simulated, start, step, stored
@@ -85,7 +85,7 @@ def test_files_that_do_not_belong_together(second: list[Line], message: str, tmp
     for number, lines in enumerate(([HEADER, start("a")], second)):
         paths.append(tmp_path / f"{number}.ndjson")
         paths[-1].write_text("\n".join(map(json.dumps, lines)))
-    with pytest.raises(TraceError, match=f"1.ndjson:{message}"):
+    with pytest.raises(InputError, match=f"1.ndjson:{message}"):
         merged(paths, tmp_path)
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.traces.file import TraceError
+from model_check.behaviour.input_lines import InputError
 from model_check.traces.ionian.lines import Header
 from model_check.traces.ionian.members import Members
 from tests.model_check.traces.ionian_traces import (
@@ -118,5 +118,5 @@ def test_an_election_shares_a_node_with_every_election_and_every_commit() -> Non
     ],
 )
 def test_a_commit_quorum_must_fit_the_voters(quorum: int, lines: list[Line], error: str, tmp_path: Path) -> None:
-    with pytest.raises(TraceError, match=error):
+    with pytest.raises(InputError, match=error):
         checked([HEADER | {"commit_quorum": quorum}, *lines], tmp_path)

@@ -1,0 +1,89 @@
+"""What the readers of traces and histories share: numbered lines, strict JSON, and errors with file and line."""
+
+from __future__ import annotations
+
+import codecs
+import gzip
+import json
+import zlib
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any, BinaryIO
+
+from spec.language import IonianError
+
+LONGEST_LINE = 1 << 20
+"""In bytes."""
+
+
+class InputError(IonianError):
+    """A trace or a history that cannot be read: `file:line: what is wrong`."""
+
+
+class BadLine(Exception):
+    """A malformed line. If a field is wrong, the message begins with its name."""
+
+    def __init__(self, line: int, *words: str) -> None:
+        self.line = line
+        super().__init__(" ".join(words))
+
+
+@contextmanager
+def at_its_place(path: Path) -> Iterator[str]:
+    """Turn BadLine and errors of reading into an InputError that names the file. Gives the file's name in a form that can be printed."""
+    name = str(path).encode("utf-8", "backslashreplace").decode()
+    try:
+        yield name
+    except BadLine as bad:
+        raise InputError(f"{name}:{bad.line}: {bad}") from None
+    except (gzip.BadGzipFile, EOFError, zlib.error):
+        raise InputError(f"{name}: cannot be decompressed: the file is damaged or cut off") from None
+    except OSError as error:
+        raise InputError(f"{name}: cannot be read: {error.strerror}") from None
+
+
+def numbered_lines(file: BinaryIO) -> Iterator[tuple[int, str, bytes]]:
+    """Each line's number, its text without a byte order mark and outer spaces, and its bytes. Only one line is in memory at a time."""
+    number = 0
+    while data := file.readline(LONGEST_LINE + 1):
+        number += 1
+        if len(data) > LONGEST_LINE:
+            raise BadLine(number, f"the line is longer than {LONGEST_LINE:,} bytes")
+        try:
+            # Half a character at the end of an incomplete file is allowed.
+            text, _ = codecs.utf_8_decode(data, "strict", data.endswith(b"\n"))
+        except UnicodeDecodeError:
+            raise BadLine(number, "the line is not UTF-8 text") from None
+        yield number, text.removeprefix("\ufeff").strip(), data
+
+
+def quoted(value: object) -> str:
+    """A value as the file shows it, shortened if it is long."""
+    text = json.dumps(value)
+    return text if len(text) <= 40 else text[:37] + "..."
+
+
+def _unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    found = dict(pairs)
+    if len(found) < len(pairs):
+        twice, _ = Counter(key for key, _ in pairs).most_common(1)[0]
+        raise BadLine(0, quoted(twice), "appears twice in one object")
+    return found
+
+
+def _no_number(word: str) -> None:
+    raise BadLine(0, word, "is not a number in JSON")
+
+
+# Shared by all lines, because creating a decoder takes as long as reading a short line.
+_DECODER = json.JSONDecoder(object_pairs_hook=_unique, parse_constant=_no_number)
+
+
+def strict_json(line: int, source: str) -> Any:
+    """Like `json.loads`, but raises BadLine if a key appears twice, or if a number is NaN or infinite."""
+    try:
+        return _DECODER.decode(source)
+    except BadLine as bad:
+        raise BadLine(line, str(bad)) from None
