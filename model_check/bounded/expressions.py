@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import operator
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
 from typing import TypeVar
 
 from model_check.bounded.circuit import FALSE, TRUE, Literal
@@ -20,29 +19,18 @@ V = TypeVar("V", bound=Value)
 OPERATIONS: dict[str, Callable[[int, int], int]] = {"+": operator.add, "-": operator.sub, "*": operator.mul, "//": operator.floordiv, "%": operator.mod}
 
 
-@dataclass
-class Notes:
-    """The conditions under which an expression had no value, or the action left the scope."""
-
-    undefined: list[Literal] = field(default_factory=list)
-    leaves: list[Literal] = field(default_factory=list)
-
-
 class Evaluator:
     """Evaluates expressions in one context: the state, the state after it, local names, and the path."""
 
-    def __init__(self, algebra: Algebra, now: Variables, after: Variables | None = None, notes: Notes | None = None) -> None:
+    def __init__(self, algebra: Algebra, now: Variables, after: Variables | None = None) -> None:
         self.algebra, self.circuit, self.domains = algebra, algebra.circuit, algebra.domains
         self.now, self.after = now, after
-        self.notes = Notes() if notes is None else notes
+        self.undefined: list[Literal] = []
+        """The conditions under which an expression had no value."""
+        self.leaves: list[Literal] = []
+        """The conditions under which the action left the scope."""
         self.names: dict[str, Value] = {}
         self.path: tuple[Literal, ...] = ()
-
-    def inner(self, now: Variables, names: dict[str, Value]) -> Evaluator:
-        """An evaluator for the body of a helper: with other names, on the same path."""
-        found = type(self)(self.algebra, now, self.after, self.notes)
-        found.names, found.path = names, self.path
-        return found
 
     # --- the path
 
@@ -55,11 +43,11 @@ class Evaluator:
 
     def undefined_if(self, condition: Literal) -> None:
         """Note an expression without a value, unless the action has left the scope before."""
-        self._note(self.notes.undefined, self.circuit.all_of((condition, *(-x for x in self.notes.leaves))))
+        self._note(self.undefined, self.circuit.all_of((condition, *(-x for x in self.leaves))))
 
     def leave_if(self, condition: Literal) -> None:
         """Note that the action leaves the scope."""
-        self._note(self.notes.leaves, condition)
+        self._note(self.leaves, condition)
 
     def _note(self, notes: list[Literal], condition: Literal) -> None:
         if condition == FALSE:
@@ -172,8 +160,11 @@ class Evaluator:
 
     def _Call(self, e: ir.Call) -> Value:
         arguments = {p: self.value(a) for (p, _), a in zip(e.helper.parameters, e.arguments, strict=True)}
-        now = self.after if e.primed and self.after is not None else self.now
-        return self.inner(now, arguments).value(e.helper.body)
+        caller = self.now, self.names, self.path
+        self.now, self.names = self.after if e.primed and self.after is not None else self.now, arguments
+        found = self.value(e.helper.body)
+        self.now, self.names, self.path = caller
+        return found
 
     # --- records and sequences
 

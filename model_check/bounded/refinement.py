@@ -41,4 +41,4 @@ class Abstraction:
         """The abstract state of a concrete one, and the conditions under which it has no value."""
         evaluator = Evaluator(self.concrete.algebra, state)
         image = {name: evaluator.value(expr) for name, expr in self.mapping.assignments}
-        return image, [*evaluator.notes.undefined, *evaluator.notes.leaves]
+        return image, [*evaluator.undefined, *evaluator.leaves]

@@ -75,7 +75,7 @@ class Executor(Evaluator):
     def _Insert(self, s: ir.Insert | ir.Remove) -> None:
         # CPython looks up the set before it computes the element.
         keys, element = self._keys(s.keys), self.value(s.element)
-        combine = self.algebra.union if isinstance(s, ir.Insert) else self.algebra.difference
+        combine = self.algebra.insert if isinstance(s, ir.Insert) else self.algebra.difference
         self.change(s.variable, keys, lambda held: combine(held, self.algebra.collect(s.element.type, [(TRUE, element)])))
 
     _Remove = _Insert
@@ -187,7 +187,7 @@ class Encoder:
         valid += [self.circuit.any_of(choice.made) for choice in choices]
         executor.names = {p.name: c.value for p, c in zip(self.protocol.ir.init.parameters, choices, strict=True)}
         executor.run(self.protocol.ir.init.body)
-        valid += [*executor.path, *(-x for x in executor.notes.undefined), *(-x for x in executor.notes.leaves)]
+        valid += [*executor.path, *(-x for x in executor.undefined), *(-x for x in executor.leaves)]
         arguments = [(p.type, c.value) for p, c in zip(self.protocol.ir.init.parameters, choices, strict=True)]
         # If no initial state is possible, variables may have no value.
         state = {v.name: executor.now.get(v.name) or executor.some_value(v.type) for v in self.protocol.ir.variables}
@@ -237,8 +237,8 @@ class Encoder:
         """Execute an action with given arguments. Returns whether it is enabled or has no value, and the state after it."""
         executor.names = dict(zip((p.name for p in action.parameters), arguments, strict=True))
         executor.run(action.body)
-        undefined = self.circuit.any_of(executor.notes.undefined)
-        enabled = self.circuit.all_of((*executor.path, -undefined, *(-x for x in executor.notes.leaves)))
+        undefined = self.circuit.any_of(executor.undefined)
+        enabled = self.circuit.all_of((*executor.path, -undefined, *(-x for x in executor.leaves)))
         return Taken(action, literal, arguments, enabled, undefined), executor.now
 
     # --- properties
@@ -247,7 +247,7 @@ class Encoder:
         """Whether a property is true, and whether it has no value."""
         evaluator = Evaluator(self.algebra, state, after)
         found = evaluator.truth(prop.body)
-        undefined = self.circuit.any_of(evaluator.notes.undefined)
+        undefined = self.circuit.any_of(evaluator.undefined)
         return found, undefined
 
     def same(self, a: Variables, b: Variables) -> Literal:

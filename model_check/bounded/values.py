@@ -465,6 +465,10 @@ class Algebra:
         """Whether an element is in a set."""
         return self.circuit.any_of(self.circuit.both(there, self.equal(member, element)) for there, member in self.members(value))
 
+    def insert(self, value: Value, new: Value) -> Value:
+        """A set with the members of another one. Each takes a slot of its own."""
+        return Slots((*value.members, *self.members(new))) if isinstance(value, Slots) else self.union(value, new)
+
     def union(self, a: Value, b: Value) -> Value:
         """Union."""
         if isinstance(a, Slots) and isinstance(b, Slots):

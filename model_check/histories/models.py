@@ -51,6 +51,8 @@ class Model(ABC):
     """The operations, each with its number of arguments."""
     read: ClassVar[str]
     """The operation that changes nothing. If its outcome is unknown, it says nothing."""
+    write: ClassVar[str]
+    """The operation that leaves the same value, whatever the value before."""
     other_names: ClassVar[Mapping[str, str]] = {}
     """Names that other systems give to operations, each with what to write instead."""
 
@@ -64,9 +66,9 @@ class Model(ABC):
     def apply(self, state: Value, operation: Operation) -> Next:
         """The value after an operation, or REFUSED if the operation cannot have returned its result. An unknown result fits any value."""
 
-    @abstractmethod
     def only_observes(self, operation: Operation) -> bool:
         """Whether a finished operation leaves the value unchanged in every state that fits its result."""
+        return operation.function == self.read
 
     @abstractmethod
     def observed(self, operations: Iterable[Operation]) -> Callable[[Value], bool]:
@@ -79,13 +81,9 @@ class Model(ABC):
     def required(self, operation: Operation) -> tuple[Value, ...]:
         """The value that must be present for a finished operation to return its result, if there is only one."""
 
-    @abstractmethod
-    def overwrites(self, operation: Operation) -> bool:
-        """Whether the value after an operation is the same for every value before."""
-
-    @abstractmethod
     def rules_out(self, operation: Operation) -> bool:
         """Whether a finished operation fits several values but not all, so that it only shows which value was absent."""
+        return False
 
     @abstractmethod
     def sources(self, operations: Iterable[Operation]) -> Callable[[Value], list[Source]]:
@@ -121,7 +119,7 @@ class Model(ABC):
 class Register(Model):
     """read() -> v, write(v), and cas(expected, new) -> whether the value was as expected. Without data, the value is null."""
 
-    name, title, read = "register", "register", "read"
+    name, title, read, write = "register", "register", "read", "write"
     initial: Value = None
     holds = "integers, strings and null"
     functions: ClassVar[Mapping[str, int]] = {"read": 0, "write": 1, "cas": 2}
@@ -166,10 +164,6 @@ class Register(Model):
             return ()
         return (operation.result if operation.function == "read" else operation.arguments[0],)
 
-    def overwrites(self, operation: Operation) -> bool:
-        """True for a write."""
-        return operation.function == "write"
-
     def rules_out(self, operation: Operation) -> bool:
         """True for a cas that did not swap."""
         return operation.function == "cas" and operation.result is False
@@ -213,7 +207,7 @@ class Register(Model):
 class KeyValue(Model):
     """get() -> text, put(text) and append(text) for each key. A key that was never written holds the empty text."""
 
-    name, title, read = "kv", "key-value store", "get"
+    name, title, read, write = "kv", "key-value store", "get", "put"
     initial: Value = ""
     holds = "strings"
     functions: ClassVar[Mapping[str, int]] = {"get": 0, "put": 1, "append": 1}
@@ -231,10 +225,6 @@ class KeyValue(Model):
         (text,) = operation.arguments
         return text if operation.function == "put" else f"{state}{text}"
 
-    def only_observes(self, operation: Operation) -> bool:
-        """True for a get."""
-        return operation.function == "get"
-
     def observed(self, operations: Iterable[Operation]) -> Callable[[Value], bool]:
         """A text can be observed, directly or after appends, if a result of some get begins with it."""
         seen = sorted({str(operation.result) for operation in operations if operation.function == "get"})
@@ -249,14 +239,6 @@ class KeyValue(Model):
     def required(self, operation: Operation) -> tuple[Value, ...]:
         """The result of a get."""
         return (operation.result,) if operation.outcome == "ok" and operation.function == "get" else ()
-
-    def overwrites(self, operation: Operation) -> bool:
-        """True for a put."""
-        return operation.function == "put"
-
-    def rules_out(self, operation: Operation) -> bool:
-        """False, because a get returns the whole text."""
-        return False
 
     def sources(self, operations: Iterable[Operation]) -> Callable[[Value], list[Source]]:
         """Puts of the text, and appends of its endings."""

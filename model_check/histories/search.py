@@ -107,7 +107,7 @@ class Search:
         self._returns = _Links(self._by_return, count)
         self._needs = Needs(self.operations, self._bit, model) if ahead else Needs((), (), model)
         self._is_idle = [o.outcome == "ok" and update_of(o) in self._needs.idle and not model.required(o) for o in self.operations]
-        self._overwrites = [model.overwrites(o) for o in self.operations]
+        self._overwrites = [o.function == model.write for o in self.operations]
         self._prepare_states()
         self._explored: dict[tuple[int, int, int], list[int]] = {}
         self._furthest = -1

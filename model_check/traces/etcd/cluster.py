@@ -6,7 +6,7 @@ import re
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import takewhile
 from typing import Any
 
@@ -43,17 +43,14 @@ class TracedCluster:
         self.nodes = {number: Node(i) for i, number in enumerate(numbers)}
         self.ids = {node: number for number, node in self.nodes.items()}
         self.protocol = EtcdRaft(Scope(node=max(len(numbers), 1), term=_UNBOUNDED, index=_UNBOUNDED, slot=_UNBOUNDED))
-        self._shown: dict[frozenset[Node], tuple[int, ...]] = {}
+        self.shown = cache(self._shown)
         self._asked = self._first_pre_votes()
 
     # --- the trace's names for values of the spec
 
-    def shown(self, members: frozenset[Node]) -> tuple[int, ...]:
+    def _shown(self, members: frozenset[Node]) -> tuple[int, ...]:
         """A set of nodes as a line shows it."""
-        found = self._shown.get(members)
-        if found is None:
-            found = self._shown[members] = tuple(sorted(self.ids[n] for n in members))
-        return found
+        return tuple(sorted(self.ids[n] for n in members))
 
     def members(self, numbers: Iterable[int]) -> frozenset[Node]:
         """The nodes that a line names."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
@@ -65,7 +66,7 @@ class Steps:
         """The node whose step is taken. Its configuration says what a quorum is."""
         self._values: dict[str | Configuration, Value] = {}
         self._commands: list[str | Configuration] = []
-        self._entries: dict[ShownEntry, Entry] = {}
+        self.entry = functools.cache(self._entry)
         scope = Scope(node=len(header.nodes), term=HUGE, index=HUGE, value=HUGE)
         protocol = AnyRaft(scope, quorums={"node": lambda _: self.quorums(self._acting)})
         self.run = Run(protocol)
@@ -103,16 +104,13 @@ class Steps:
 
     # --- Words
 
-    def entry(self, shown: ShownEntry) -> Entry:
+    def _entry(self, shown: ShownEntry) -> Entry:
         """The spec's entry. Equal commands become the same Value."""
-        found = self._entries.get(shown)
-        if found is None:
-            term, command = shown
-            if command not in self._values:
-                self._values[command] = Value(len(self._values))
-                self._commands.append(command)
-            found = self._entries[shown] = Entry(Term(term), self._values[command])
-        return found
+        term, command = shown
+        if command not in self._values:
+            self._values[command] = Value(len(self._values))
+            self._commands.append(command)
+        return Entry(Term(term), self._values[command])
 
     def spoken(self, m: Message) -> Said:
         """The spec's message. None for a refusal, which says nothing but a term, and for a snapshot, whose entries no line shows."""
