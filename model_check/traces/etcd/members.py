@@ -157,8 +157,8 @@ def _restore(replay: Replay, event: Event, n: Node, m: Message) -> None:
     """A follower restores the configuration of a snapshot."""
     given = replay.run.peek("log", n)[replay.run.peek("applied", n) : replay.run.peek("handed_out", n)]
     late = tuple(entry.change for entry in given if entry.change is not None)
-    found = [c for c in replay.run.peek("configs") if c.index <= m.entries.last]
-    fitting = [c for c in sorted(found, key=lambda c: -c.index) if replay.cluster.shown(c.config.incoming) == event.new_conf]
+    found = sorted((c for c in replay.run.peek("configs") if c.index <= m.entries.last), key=lambda c: -c.index)
+    fitting = [c for c in found if replay.cluster.shown(c.config.incoming) == event.new_conf]
     for ahead in (True, False):
         for c in fitting:
             mark = replay.run.mark()
