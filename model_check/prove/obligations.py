@@ -118,7 +118,7 @@ class Encoding:
             if action == IMPLICATION:
                 found = [Path(Frame({}, self.state), Ground())]
             elif action == INITIATION:
-                found = [Path(Frame({}, state), Ground()) for state in self.steps.initial(self.ir.init)]
+                found = self.steps.paths(self.ir.init, {})
             else:
                 found = [p for p in self.steps.paths(self.ir.action(action), self.state) if self._possible(p)]
             return found, next(names)

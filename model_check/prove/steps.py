@@ -18,6 +18,7 @@ from model_check.prove.sorts import FALSE, TRUE, fold_and, fold_not, fold_or, le
 from model_check.prove.values import Members, Optional, Record, Related, Scalar, Value, anything, choose, mentions
 from model_check.prove.values import replace as replace_term
 from spec.language import ir
+from spec.language.checks import accesses
 from spec.language.types import BOOL, OptionType, SetType, SortType
 
 
@@ -222,15 +223,14 @@ class Steps:
         return path.store({v: functools.partial(entry, v, p) for v, p in positions.items()})
 
     def _key_positions(self, body: tuple[ir.Statement, ...], name: str) -> dict[str, int]:
-        """For each variable that a loop's body assigns to: which of its keys is the loop's name."""
-        found: dict[str, int] = {}
-        for item in ir.walk_all(body):
-            if isinstance(item, (ir.Store, ir.Insert, ir.Remove)):
-                own = [i for i, key in enumerate(item.keys) if isinstance(key, ir.Name) and key.name == name]
-                if not own:
-                    self.formulas.refuse(item, f"a `for` that changes `{item.variable}`, but not at `{name}`,")
-                found[item.variable] = own[0]
-        return found
+        """For each variable that a loop's body changes: a position of its key that holds the loop's element in every change."""
+        found: dict[str, set[int]] = {}
+        for item, own in accesses(body, frozenset({name})):
+            if not isinstance(item, ir.Read):
+                found[item.variable] = found.get(item.variable, own) & own
+                if not found[item.variable]:
+                    self.formulas.refuse(item, f"a `for` that changes `{item.variable}`, but not with `{name}` at one position of the key,")
+        return {variable: min(positions) for variable, positions in found.items()}
 
     def _merged(self, body: tuple[ir.Statement, ...], frame: Frame, ground: Ground) -> State:
         """The state after statements. Branches are joined by conditions within the values."""
