@@ -33,7 +33,7 @@ def test_its_commands_exist(capsys: pytest.CaptureFixture[str]) -> None:
 def test_a_port_that_is_taken_is_an_error_with_the_fix(capsys: pytest.CaptureFixture[str]) -> None:
     from ionian.explorer.server import listen
 
-    with listen("127.0.0.1", 0) as taken:
+    with listen("127.0.0.1", (0,)) as taken:
         port = taken.getsockname()[1]
         assert run(["explore", "consensus", "--port", str(port)]) == 2
     assert capsys.readouterr().err == f"error: cannot listen at 127.0.0.1, port {port}: Address already in use; choose others with --host and --port\n"
