@@ -34,6 +34,6 @@ Seeds 0 and 1 also run the scenarios of each protocol. They are correct runs, wr
 shows. Some also demand what the spec does not, such as the limits of the Config (`duties.py`).
 
 **The report** names the first event that the spec does not allow, the guard that forbids it, and a short run that still fails. To shorten a
-run, it leaves out events (`shrink.py`), takes fewer nodes and simpler settings, and tries short new runs (`shorten.py`). The other events must
+run, it leaves out events (`shrink.py`), takes fewer nodes and simpler settings, and tries variations (`shorten.py`). The other events must
 still mean the same then: the same message arrives, and the same timer expires (`repeat.py`).
 """

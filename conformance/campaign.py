@@ -99,7 +99,7 @@ class Campaign:
                 if outcome.failure is not None:
                     self.failure = outcome.failure
                     with doing("the run diverges; looking for a shorter one"):
-                        self.failure = shorten(outcome.failure, situations=self.subject.situations)
+                        self.failure = shorten(outcome.failure, self.subject)
                     return
         except KeyboardInterrupt:
             self.stopped = "interrupted"
@@ -124,7 +124,8 @@ class Campaign:
             error = self.failure.error
             found["seed"] = self.seed
             found["length"] = len(self.failure.play.moves)
-            found["reproduction"] = self.failure.play.as_code()
+            found["minimal"] = self.failure.minimal
+            found["reproduction"] = self.failure.as_code()
             if isinstance(error, RefinementViolation):
                 found["divergence"] = {"reason": reason_of(error), **error.to_json()}
             else:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import traceback
 from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from itertools import accumulate
 from random import Random
 from typing import Any, TypeAlias
@@ -12,6 +14,7 @@ from conformance.checker import RefinementChecker
 from conformance.cluster import Cluster, Move
 from conformance.limits import limits_of
 from impl.simulation import events
+from impl.simulation.host import Host
 
 _RARE = 10
 """Events with a lower weight are more frequent in some runs than in others."""
@@ -21,6 +24,20 @@ _FULL = 20
 """A link with more messages than this loses some."""
 _LIMITS = (1, 2, 3)
 """What a limit in the code may become."""
+_EVENTS: dict[str, Callable[..., events.Event]] = {
+    "tick": events.Tick,
+    "receive": events.Deliver,
+    "propose": events.Propose,
+    "read": events.Read,
+    "begin_write": events.BeginWrite,
+    "finish_write": events.FinishWrite,
+    "crash": events.Crash,
+    "restart": events.Restart,
+    "transfer": events.Transfer,
+    "compact": events.Compact,
+    "report_snapshot": events.ReportSnapshot,
+}
+"""The event for each method of a host."""
 
 Situation: TypeAlias = Callable[[Any, int, int], None]
 """Events that belong together and rarely follow each other by chance. Its arguments: the cluster, its leader, another node."""
@@ -127,6 +144,20 @@ class Recorder:
         """Record an event and check the state after it."""
         self._events.append(event)
         self.checker(event)
+
+    @contextmanager
+    def noting_errors(self) -> Iterator[None]:
+        """Also record an event in which a node raises an error. No observer hears of it, but the traceback has the call of the host."""
+        try:
+            yield
+        except Exception as error:
+            for frame, _ in traceback.walk_tb(error.__traceback__):
+                code = frame.f_code
+                if isinstance(host := frame.f_locals.get("self"), Host) and code.co_name in _EVENTS:
+                    arguments = [[]] if code.co_name.endswith("_write") else [frame.f_locals[name] for name in code.co_varnames[1 : code.co_argcount]]
+                    self._events.append(_EVENTS[code.co_name](host.id, *arguments))
+                    break
+            raise
 
     def moves(self) -> list[Move]:
         """The calls. A message that never arrives is lost as soon as it is sent. So the next message is mostly the first of its link."""

@@ -55,6 +55,10 @@ class Cluster:
         self.links: dict[tuple[int, int], list[Any]] = {(a, b): [] for a in self.hosts for b in self.hosts}
         self.moves: list[Move] = []
         """The calls that had an effect."""
+        self.calls = 0
+        """Their number, with those that `recover` stands for."""
+        self.sent: list[Any] = []
+        """All messages so far."""
         self.writing: set[int] = set()
         """The nodes whose disk write has not finished."""
         self.requests = 0
@@ -198,6 +202,11 @@ class Cluster:
 
     # --- Several events
 
+    def call(self, moves: list[Move]) -> None:
+        """Make the calls of a run."""
+        for name, *arguments in moves:
+            getattr(self, name)(*arguments)
+
     def work(self, n: int) -> None:
         """The node writes its Ready to disk."""
         self.begin(n)
@@ -229,22 +238,34 @@ class Cluster:
                     self.deliver(sender, receiver)
                     self.arrived(message, True)
 
-    def recover(self, world: World | None = None) -> None:
-        """The faults of the run end, except those of a world, which the cluster's seed draws by default. Stuck if clients then wait for ever."""
-        world = draw_world(Random(f"world of {self._seed}"), self) if world is None else world
+    def recover(self, world: World | None = None) -> bool:
+        """The faults of the run end, except those of a world, which the cluster's seed draws by default.
+
+        Returns True if clients are served, and False if that could not be decided. Raises Stuck if they wait for ever.
+        """
+        world = self._draw_world(Random(f"world of {self._seed}")) if world is None else world
         noted = len(self.moves)
         try:
-            demand_progress(self, world)
+            return self._serves(world)
         except Stuck:
             del self.moves[noted:]
             self._note("recover", world)
             raise
 
+    def _draw_world(self, random: Random) -> World:
+        return draw_world(random, self)
+
+    def _serves(self, world: World) -> bool:
+        demand_progress(self, world)
+        return True
+
     def _send(self, sent: list[Any]) -> None:
+        self.sent += sent
         for m in sent:
             self.links[m.sender, m.receiver].append(m)
 
     def _note(self, *move: Any) -> None:
+        self.calls += 1
         self.moves.append(move)
 
 
@@ -266,13 +287,16 @@ class Play:
     settings: dict[str, Any]
     moves: list[Move] = field(default_factory=list)
 
+    def cluster(self) -> Cluster:
+        """A new cluster, before the first call."""
+        return self.make(self.nodes, self.seed, **self.settings)
+
     @limits_restored()
     def replay(self) -> tuple[Exception | None, list[Move]]:
         """Repeat the run: the failure if there is one, and the calls up to there that had an effect."""
-        cluster = self.make(self.nodes, self.seed, **self.settings)
+        cluster = self.cluster()
         try:
-            for name, *arguments in self.moves:
-                getattr(cluster, name)(*arguments)
+            cluster.call(self.moves)
         except Exception as error:
             return error, cluster.moves
         return None, cluster.moves
@@ -299,7 +323,7 @@ class Play:
     @limits_restored()
     def behaviour(self, most: int) -> Trace:
         """The last steps of the spec that this run follows, at most so many. Their `lines` are the numbers of the calls, from 1 on."""
-        cluster, lines = self.make(self.nodes, self.seed, **self.settings), list[int]()
+        cluster, lines = self.cluster(), list[int]()
         for line, (name, *arguments) in enumerate(self.moves, start=1):
             with suppress(Exception):  # the failure that this run is about
                 getattr(cluster, name)(*arguments)
@@ -308,8 +332,8 @@ class Play:
         found: Trace = cluster.checker.run.behaviour(most)
         return replace(found, lines=tuple(lines[-most:]))
 
-    def as_code(self) -> str:
-        """The run as Python, with the effect of each call as a comment."""
+    def as_code(self, scenario: Callable[..., None] | None = None) -> str:
+        """The run as Python, with the effect of each call as a comment. If it was written by hand, its function may stand for the calls."""
         package = self.make.__module__.rpartition(".")[0]
         arguments = ", ".join([f"nodes={self.nodes}", f"seed={self.seed}", *(f"{k}={v!r}" for k, v in self.settings.items())])
         calls = [as_call(move) for move in self.moves]
@@ -321,12 +345,14 @@ class Play:
             imports.insert(0, "from conformance.progress import World")
         if "quorums" in self.settings:
             imports.append("from impl.paxos import explicit, weighted")
+        if scenario is not None:
+            imports, lines = [*imports, f"from {scenario.__module__} import {scenario.__name__}"], [f"{scenario.__name__}(c)"]
         return "\n".join([*imports, "", f"c = Cluster({arguments})", *lines])
 
     @limits_restored()
     def effects(self) -> list[Effect]:
         """The effect of each call."""
-        cluster = self.make(self.nodes, self.seed, **self.settings)
+        cluster = self.cluster()
         checker, found = cluster.checker, []
 
         def observe(event: events.Event) -> None:

@@ -2,6 +2,8 @@
 
 Random runs cannot show this. There, a node may do less than the spec, because the network could be the cause. Here, the run leaves no other cause.
 The runs use only the public interface of a node, and do not depend on when it builds a message.
+
+Such a run ends as soon as its duty is broken, and is not shortened: without some of its events, a correct node would fail it, too.
 """
 
 from __future__ import annotations
@@ -15,7 +17,7 @@ from conformance.describe import listed
 from conformance.progress import leadership
 from conformance.runs import with_settings
 from conformance.situations import elect_among, pass_time, rest, settle, talk
-from conformance.violation import RefinementViolation
+from conformance.violation import BrokenDuty
 from model_check.traces.reasons import Reason
 
 LONG = 60
@@ -23,9 +25,9 @@ LONG = 60
 
 
 def demand(c: Any, holds: object, otherwise: str, rule: str) -> None:
-    """Raise RefinementViolation unless a duty is done. `otherwise` says what is wrong."""
+    """Raise BrokenDuty unless a duty is done. `otherwise` says what is wrong."""
     if not holds:
-        raise RefinementViolation(c.checker.events, "the run ends", reason=Reason(otherwise, rule))
+        raise BrokenDuty(c.checker.events, "the run ends", reason=Reason(otherwise, rule))
 
 
 def settled(c: Any) -> Sequence[int]:
@@ -43,11 +45,11 @@ def leader_stays(c: Any) -> None:
     leader, follower, other = settled(c)
     before = leadership(c)
     c.crash(other)
-    pass_time(c, [leader, follower], LONG)
-    for _ in range(LONG // 2):
-        c.propose(leader)
+    for number in range(LONG + LONG // 2):
+        if number >= LONG:
+            c.propose(leader)
         pass_time(c, [leader, follower], 1)
-    demand(c, leadership(c) == before, f"n{leader} lost its leadership, although a majority heard it all the time", "Heartbeats prevent elections.")
+        demand(c, leadership(c) == before, f"n{leader} lost its leadership, although a majority heard it all the time", "Heartbeats prevent elections.")
 
 
 @with_settings()

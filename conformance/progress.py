@@ -39,7 +39,7 @@ from impl.paxos import Phase
 from impl.paxos.quorums import majority
 
 if TYPE_CHECKING:
-    from conformance.cluster import Cluster, Move, Play
+    from conformance.cluster import Cluster
 
 PATIENCE = 1_000
 """A client that waits for more ticks than this waits for ever. In a correct cluster, it waits for at most a fifth."""
@@ -165,20 +165,6 @@ def _quorums(cluster: Cluster) -> Callable[[frozenset[int]], bool]:
     """Whether some nodes are a quorum."""
     config = next(iter(cluster.hosts.values())).config
     return getattr(config, "is_quorum", None) or majority(tuple(cluster.hosts))
-
-
-def without_needless_faults(play: Play) -> Play:
-    """The run of a stuck cluster with fewer faults at its end, and without its events if a new cluster is stuck, too."""
-    *events, (recover, world) = play.moves
-
-    def is_stuck(before: Sequence[Move], world: World) -> bool:
-        return isinstance(replace(play, moves=[*before, (recover, world)]).replay()[0], Stuck)
-
-    with hurried():
-        events = events if events and not is_stuck([], world) else []
-        while simpler := next((w for w in world.simpler() if w != world and is_stuck(events, w)), None):
-            world = simpler
-    return replace(play, moves=[*events, (recover, world)])
 
 
 def _survives_a_cut(cluster: Cluster, down: Sequence[int]) -> bool:

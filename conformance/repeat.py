@@ -1,17 +1,20 @@
-"""Repeats a run without some of its events, so that the others still mean the same.
+"""Repeats a changed run, so that the events that are left still mean the same.
 
-A call of `Cluster` names a message by its position on a link, and lets an election begin after a number of ticks. Both change as soon as an
-earlier event is left out. So a run that is shortened consists of steps (`Step`):
+A call of `Cluster` depends on all calls before it. It names a message by its position on a link, and a timer expires after a certain number of ticks.
+So a run that is shortened consists of steps (`Step`), which say what is meant:
 
-- A message is named by its kind and by the step that sent it. If this step is gone, the message of the nearest step stands for it.
-- `("expire", node)`: the node's clock ticks until this has an effect, for example until it starts an election.
+- `deliver` and `lose` name a message by its kind and by the step that caused it. If this step is gone, the message of the nearest step stands for it.
+- `expire`: the node's clock ticks until its role or term changes. `resend`: it ticks until the node has something to send.
+- Disk writes may be left out. A node then writes when one of its messages is needed, and at the end of the run.
+- `any`: a random step that is possible at this moment.
 """
 
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import replace
+from random import Random
 from typing import Any, NamedTuple, TypeAlias
 
 from conformance.cluster import Move, Play
@@ -19,9 +22,12 @@ from conformance.limits import limits_restored
 
 MOST_TICKS = 25
 """A timer that has not expired after so many ticks is not running."""
+WRITES = ("begin", "finish")
+_BETWEEN = ("deliver", "lose", "transfer", "report", "disconnect")
+"""The methods of Cluster whose first two arguments are nodes."""
 
 Name: TypeAlias = tuple[type, int, int]
-"""The kind of a message, the number of the step that sent it, and its own number among those of this step, kind and link."""
+"""The kind of a message, the number of the step that caused it, and its own number among those of this step, kind and link."""
 
 
 class Step(NamedTuple):
@@ -33,98 +39,138 @@ class Step(NamedTuple):
 
 
 class Repetition:
-    """One repetition of a run, step by step."""
+    """One repetition of a run in a new cluster.
+
+    Attributes:
+        steps: The steps that have had an effect, each with the message that it really meant.
+    """
 
     def __init__(self, play: Play) -> None:
-        self.cluster = play.make(play.nodes, play.seed, **play.settings)
-        self.number = 0
-        """The number of the present step."""
+        self.cluster = play.cluster()
+        self.steps: list[Step] = []
+        self._causes = dict.fromkeys(self.cluster.hosts, -1)
+        """The last step at each node, except for writes. The latest one stands last."""
         self._names: dict[int, Name] = {}
-        self._sent: list[Any] = []
-        """All messages. While they are held, their identities stay unique."""
         self._counts: Counter[tuple[int, int, int, type]] = Counter()
-        send = self.cluster._send
+        self._named = 0
 
-        def named(sent: list[Any]) -> None:
-            for m in sent:
-                key = self.number, m.sender, m.receiver, type(m)
-                self._names[id(m)] = type(m), self.number, self._counts[key]
-                self._counts[key] += 1
-            self._sent += sent
-            send(sent)
+    @limits_restored()
+    def record(self, moves: list[Move]) -> list[Step]:
+        """Make the calls of a failing run, and return them as steps."""
+        c = self.cluster
+        with suppress(Exception):  # the failure that this run is about
+            for number, move in enumerate(moves):
+                name, n, *rest = move
+                if name in ("deliver", "lose"):
+                    move = (name, n, rest[0], self._waiting(n, rest[0])[rest[1] if rest[1:] else 0], len(rest) > 2)
+                self._begin(Step(number, move))
+                timers = {"resend": self._output, "expire": self._standing} if name == "tick" else {}
+                before = {timer: effect(n) for timer, effect in timers.items()}
+                getattr(c, name)(n, *rest)
+                for timer, effect in timers.items():
+                    if effect(n) != before[timer]:
+                        self.steps[-1] = Step(number, (timer, n))
+        return self.steps
 
-        self.cluster._send = named  # type: ignore[method-assign]  # only for this cluster
+    @limits_restored()
+    def run(self, steps: list[Step]) -> None:
+        """Make the steps, and let all nodes write. Raises the failure of the run."""
+        c = self.cluster
+        for number, move in steps:
+            calls, made = len(c.moves), len(self.steps)
+            self._make(Step(number, self._any(Random(move[1])) if move[0] == "any" else move))
+            if len(c.moves) == calls:
+                del self.steps[made:]
+        for n in reversed(self._causes):
+            self._write(n, lambda: False)
 
-    def named(self, move: Move) -> Move:
-        """A move of a Cluster that is about to happen, as the move of a step."""
-        if move[0] not in ("deliver", "lose"):
-            return move
-        name, sender, receiver, *rest = move
-        position = rest[0] if rest else 0
-        return name, sender, receiver, self._names[id(self.cluster.links[sender, receiver][position])], len(rest) > 1
+    def _make(self, step: Step) -> None:
+        c = self.cluster
+        match step.move:
+            case ("deliver" | "lose" as name, sender, receiver, wanted, again):
+                if name == "deliver":
+                    self._write(sender, lambda: any(kind is wanted[0] and cause >= wanted[1] for kind, cause, _ in self._waiting(sender, receiver)))
+                waiting = self._waiting(sender, receiver)
+                if alike := [found for found in waiting if found[0] is wanted[0]]:
+                    found = min(alike, key=lambda found: (abs(found[1] - wanted[1]), abs(found[2] - wanted[2])))
+                    self._begin(Step(step.number, (name, sender, receiver, found, again)))
+                    getattr(c, name)(sender, receiver, waiting.index(found), *([again] if again else []))
+            case ("expire" | "resend" as timer, n):
+                if timer == "resend":
+                    self._write(n, lambda: not c.hosts[n].has_work())
+                self._begin(step)
+                effect = self._standing if timer == "expire" else self._output
+                before = effect(n)
+                for _ in range(MOST_TICKS):
+                    c.tick(n)
+                    if effect(n) != before:
+                        break
+            case (name, *arguments):
+                self._begin(step)
+                getattr(c, name)(*arguments)
 
-    def make(self, step: Step) -> Step:
-        """Make a step. Returns the step that was made: perhaps with another message."""
-        self.number, (name, *arguments) = step.number, step.move
-        if name == "expire":
-            self._expire(*arguments)
-        elif name in ("deliver", "lose"):
-            sender, receiver, (kind, number, nth), again = arguments
-            names = [(i, self._names[id(m)]) for i, m in enumerate(self.cluster.links[sender, receiver]) if type(m) is kind]
-            if names:
-                position, found = min(names, key=lambda named: (abs(named[1][1] - number), abs(named[1][2] - nth)))
-                getattr(self.cluster, name)(sender, receiver, position, *([again] if again else []))
-                return Step(step.number, (name, sender, receiver, found, again))
-        else:
-            getattr(self.cluster, name)(*arguments)
-        return step
+    def _any(self, random: Random) -> Move:
+        """A random move. Most deliver a message, above all a new one of the node that acted last."""
+        c = self.cluster
+        n = [*self._causes][-1] if random.random() < 0.5 else random.choice([*c.hosts])
+        if c.hosts[n].node is None:
+            return "restart", n
+        if random.random() < 0.75:
+            self._write(n, lambda: False)
+            waiting = [(name, receiver) for receiver in c.hosts for name in self._waiting(n, receiver)]
+            if waiting:
+                name, receiver = max(random.choices(waiting, k=2), key=lambda found: found[0][1])
+                return "deliver", n, receiver, name, random.random() < 0.2
+        if c.role(n) not in ("", "leader") and random.random() < 0.7:
+            return "expire", n
+        return random.choice(["resend", *(name for name in c.weights if hasattr(c, name))]), n
 
-    def _expire(self, n: int) -> None:
-        before = self._effects(n)
-        for _ in range(MOST_TICKS):
-            self.cluster.tick(n)
-            if self.cluster.hosts[n].node is None or self._effects(n) != before:
+    def _begin(self, step: Step) -> None:
+        """Note a step that is about to happen."""
+        self._name_messages()
+        self.steps.append(step)
+        name, n, *rest = step.move
+        n = rest[0] if name == "deliver" else n
+        if name not in (*WRITES, "lose") and n in self._causes:
+            del self._causes[n]
+            self._causes[n] = step.number
+
+    def _write(self, n: int, enough: Callable[[], bool]) -> None:
+        """Let a node write until this is enough. The end of a write can cause one more."""
+        c = self.cluster
+        for _ in range(4):
+            if not (n in c.writing or c.hosts[n].has_work()) or enough():
                 return
+            (c.finish if n in c.writing else c.begin)(n)
 
-    def _effects(self, n: int) -> tuple[bool, str]:
-        """What an expired timer changes."""
-        return self.cluster.hosts[n].has_work(), self.cluster.role(n)
+    def _waiting(self, sender: int, receiver: int) -> list[Name]:
+        self._name_messages()
+        return [self._names[id(m)] for m in self.cluster.links[sender, receiver]]
 
-    def is_expiry(self, move: Move) -> bool:
-        """Make a move of a Cluster. Returns whether it was a tick that had an effect."""
-        before = self._effects(move[1]) if move[0] == "tick" else None
-        getattr(self.cluster, move[0])(*move[1:])
-        return before is not None and self._effects(move[1]) != before
+    def _name_messages(self) -> None:
+        for m in self.cluster.sent[self._named :]:
+            key = self._causes[m.sender], m.sender, m.receiver, type(m)
+            self._names[id(m)] = type(m), key[0], self._counts[key]
+            self._counts[key] += 1
+            self._named += 1
+
+    def _standing(self, n: int) -> tuple[Any, Any]:
+        return self.cluster.role(n), getattr(self.cluster.hosts[n].node, "current_term", None)
+
+    def _output(self, n: int) -> tuple[Any, Any]:
+        return self.cluster.hosts[n].has_work(), len(self.cluster.sent)
 
 
-@limits_restored()
-def steps_of(play: Play) -> list[Step]:
-    """The steps of a failing run."""
-    repetition, found = Repetition(play), list[Step]()
-    with suppress(Exception):  # the failure that this run is about
-        for number, move in enumerate(play.moves):
-            repetition.number = number
-            found.append(Step(number, repetition.named(move)))
-            if repetition.is_expiry(move):
-                found[-1] = Step(number, ("expire", move[1]))
+def renamed(steps: list[Step], names: dict[int, int | None]) -> list[Step]:
+    """The steps with other names of nodes, and without those of a node that is None."""
+    found = []
+    for number, (name, *arguments) in steps:
+        if name == "recover":
+            arguments = [world.renamed(names) for world in arguments]
+        elif name != "limit":
+            count = 2 if name in _BETWEEN else 1
+            arguments[:count] = nodes = [names[n] for n in arguments[:count]]
+            if None in nodes or (name == "report" and nodes[0] == nodes[1]):
+                continue
+        found.append(Step(number, (name, *arguments)))
     return found
-
-
-@limits_restored()
-def repeat(play: Play, steps: list[Step]) -> tuple[Exception | None, list[Step], Play]:
-    """Repeat a run with other steps: its failure, the steps that had an effect, and the run as moves of the Cluster."""
-    found = list[Step]()
-    try:
-        repetition = Repetition(play)
-    except Exception as error:  # for example, settings that do not go together
-        return error, [], replace(play, moves=[])
-    cluster = repetition.cluster
-    for step in steps:
-        before = len(cluster.moves)
-        try:
-            made = repetition.make(step)
-        except Exception as error:
-            return error, [*found, step], cluster.play()
-        if len(cluster.moves) > before:
-            found.append(made)
-    return None, found, cluster.play()

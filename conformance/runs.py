@@ -5,7 +5,7 @@ from __future__ import annotations
 import traceback
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from random import Random
 from typing import Any, TypeAlias
@@ -16,7 +16,7 @@ from conformance.cluster import Cluster, Play
 from conformance.limits import limits_restored
 from conformance.quorums import draw_quorums
 from conformance.schedules import Guide, Player
-from conformance.violation import Failure, Outcome
+from conformance.violation import BrokenDuty, Failure, Outcome
 from impl.simulation.cluster import Cluster as SimulatedCluster
 from impl.simulation.events import Event
 from impl.simulation.nemesis import draw_faults
@@ -34,7 +34,7 @@ _SCENARIO_SEEDS = 2
 _BRIEF = 5
 """The number of brief runs of a seed."""
 _BRIEF_EVENTS = 1_000
-GUIDED, BY_HAND = "guided runs", "runs written by hand"
+GUIDED, BY_HAND, UNDECIDED = "guided runs", "runs written by hand", "undecided"
 """Counted in `Outcome.covered`."""
 _GUIDED_SEEDS = range(5, 1 << 62, 3)
 """These seeds have a guided search, too. It needs many runs to learn, and must not depend on other seeds."""
@@ -52,10 +52,6 @@ def with_settings(**settings: Any) -> Callable[[Scenario], Scenario]:
         return scenario
 
     return note
-
-
-class Refused(Exception):
-    """A node of the simulator rejected a message that no correct node sends. Either its sender or the node itself is wrong."""
 
 
 @dataclass(frozen=True)
@@ -126,7 +122,10 @@ class Runs:
     def scenario(self, happens: Scenario, nodes: int) -> Outcome:
         """A run written by hand."""
         cluster = self.cluster_for(happens, nodes)
-        return self._followed(lambda: happens(cluster), cluster.checker, cluster.play, Counter([BY_HAND]))
+        outcome = self._followed(lambda: happens(cluster), cluster.checker, cluster.play, Counter([BY_HAND]))
+        if outcome.failure is not None and isinstance(outcome.failure.error, BrokenDuty):
+            return replace(outcome, failure=replace(outcome.failure, duty=happens))
+        return outcome
 
     def situation(self, number: int, seed: int, nodes: int) -> Outcome:
         """A short run: a situation in a cluster at rest, sometimes after another situation."""
@@ -141,7 +140,7 @@ class Runs:
             if random.random() < 0.5:
                 chaos.situation()
             chaos.situation(self.situations[number])
-            cluster.recover()
+            chaos.happened[UNDECIDED] += not cluster.recover()
 
         return self._followed(go, cluster.checker, cluster.play, chaos.happened)
 
@@ -162,7 +161,7 @@ class Runs:
             for _ in range(count):
                 chaos.event()
             if recover:
-                cluster.recover()
+                chaos.happened[UNDECIDED] += not cluster.recover()
 
         return self._followed(go, cluster.checker, cluster.play, chaos.happened)
 
@@ -192,11 +191,11 @@ class Runs:
 
         simulation = Simulation(cluster, self.workload, draw_faults(seed, cluster.ids, SIMULATED_TIME), seed=seed, observer=observe)
         recorder = Recorder(self.cluster.checker_class(simulation.hosts))
+        simulation.strict = True
 
         def go() -> None:
-            simulation.run(SIMULATED_TIME)
-            if simulation.refused:
-                raise Refused(simulation.refused[0])
+            with recorder.noting_errors():
+                simulation.run(SIMULATED_TIME)
 
         return self._followed(go, recorder.checker, lambda: Play(self.cluster, nodes, seed, settings, recorder.moves()))
 

@@ -1,258 +1,235 @@
 """Finds a short run that fails like a given one.
 
-To leave out events is not enough: it ends at a run in which each event is needed, though another run is much shorter. So a run is also changed,
-and each change makes it simpler:
+1. **Descend.** Take simpler settings and fewer nodes, and leave out steps (`shrink.py`). This ends at a run that needs each of its steps.
+2. **Vary.** Another run may still be much shorter. So replace or move steps, swap nodes, try another end, or begin a new run. Go on from each variation
+   that fails and is about as short. Stop when many variations have gained nothing.
+3. **Polish.** Leave out single calls of the shortest run. Afterwards it needs each of them.
 
-- settings: the default ones, or those with which a cluster needs few events (`Cluster.brisk`);
-- nodes: fewer of them, where one may take over what another one did;
-- time: a message arrives at once, and a disk write ends at once;
-- end: after the first events of the run, nothing fails any more, and clients send commands and reads. Often this shows the same mistake;
-- beginning: short random runs of small clusters may fail in the same way.
-
-All this is repeated until nothing makes the run shorter, or the time is up.
+The search counts events, not seconds. So it ends with the same run on every machine. It does not prove that no shorter run exists.
 """
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator
+from contextlib import suppress
 from dataclasses import replace
 from random import Random
-from typing import Any
+from typing import Any, NamedTuple
 
-from conformance.chaos import Chaos, Situation
-from conformance.cluster import Move, Play
+from conformance.chaos import Chaos
+from conformance.cluster import Cluster, Move, Play
 from conformance.limits import limits_restored
-from conformance.progress import Stuck, hurried, without_needless_faults
+from conformance.progress import Stuck, hurried
 from conformance.quorums import Weighted
-from conformance.repeat import Repetition, Step, repeat, steps_of
+from conformance.repeat import WRITES, Repetition, Step, renamed
+from conformance.runs import Runs
 from conformance.search import brief_searches
 from conformance.shrink import shrink
 from conformance.violation import Failure
 
-SECONDS = 12.0
-"""The time to shorten a run, on one core."""
-_KINDS: tuple[Callable[[Step], Hashable], ...] = (lambda step: step.move[0], lambda step: step.move[:2], lambda step: step.move[:3])
+_PATIENCE = 100
+"""Variations stop after so many events without a gain, times the square of the shortest run's length."""
+_MOST_EVENTS = 400_000
+"""Variations stop after so many events in all. After three times as many, the whole search stops."""
+_LONG = 300
+"""A run with more events takes long to shorten. A new run may get there sooner."""
+_SLACK = 4
+"""The search goes on from a variation that has at most so many events more than the shortest run."""
+_KINDS: tuple[Callable[[Step], Hashable], ...] = (
+    lambda step: step.move[0] in WRITES or step.move[0],
+    lambda step: (step.move[0] in WRITES or step.move[0], step.move[1]),
+    lambda step: step.move[:3],
+)
 """Steps of one kind have the same method, the same node, or the same link."""
-_BETWEEN = ("deliver", "lose", "transfer", "report", "disconnect")
-"""The methods of Cluster whose first two arguments are nodes."""
-_OF_NO_NODE = ("limit", "recover")
-_ANEW = 600
-"""The number of new runs."""
-_FAILING = 8
-"""After so many new runs that fail, no more are made."""
-_SMALL = 3
-"""The most nodes of a new run."""
-_FEW = 120
-"""The most events of a new run."""
-_ROUNDS = 3
-"""After the first events of a run, clients send requests in so many rounds."""
 
 
-def shorten(failure: Failure, seconds: float = SECONDS, situations: Sequence[Situation] = ()) -> Failure:
-    """Find a shorter run with the same failure, or another one of its kind.
+class _Run(NamedTuple):
+    """A run as calls, and as the steps that make them."""
 
-    Args:
-        failure: the failing run.
-        seconds: the time limit, on one core.
-        situations: what may happen in new runs, besides single events.
-    """
-    play, kind, end = failure.play, type(failure.error), time.process_time() + seconds
-    if type(play.replay()[0]) is not kind:
-        return failure  # it does not depend on the calls alone
-    if kind is Stuck:
-        play = without_needless_faults(play)
-    with brief_searches(), hurried(kind is Stuck):
-        search = _Search(play, kind, end)
-        if kind is not Stuck:
-            search.begin_anew(situations)
+    play: Play
+    steps: list[Step]
+
+
+class _TooLong(Exception):
+    """The search has repeated too many events."""
+
+
+def shorten(failure: Failure, runs: Runs) -> Failure:
+    """Find a shorter run with a failure of the same kind. Ctrl-C ends the search with the shortest run so far."""
+    kind = type(failure.error)
+    if type(failure.play.replay()[0]) is not kind:
+        return failure  # a duty holds only for the whole run in which it is demanded
+    search, minimal = _Search(failure.play, kind, runs), False
+    with suppress(KeyboardInterrupt, _TooLong), brief_searches(), hurried(kind is Stuck):
         search.go()
-        shorter = search.as_called()
-    error, shorter.moves = shorter.replay()
-    if type(error) is not kind:
-        return failure  # a brief search raised a false alarm, or the cluster is not stuck, but slow
-    return Failure(error, shorter, failure.length)
+        minimal = True
+    # A brief search may raise a false alarm, and a cluster may be slow, not stuck. Only the whole check decides.
+    for play in reversed(search.found):
+        error, moves = play.replay()
+        if type(error) is kind:
+            return Failure(error, replace(play, moves=moves), failure.length, minimal and play is search.found[-1])
+    return failure
 
 
 class _Search:
-    """The shortest run so far, and the changes that may make it shorter."""
+    """The search for a shorter run. `found` holds each failing run that was simpler than all before it."""
 
-    def __init__(self, play: Play, kind: type[Exception], end: float) -> None:
-        self.kind, self.end = kind, end
-        self.play, self.steps = play, steps_of(play)
-        self.length = len(play.moves)
+    def __init__(self, play: Play, kind: type[Exception], runs: Runs) -> None:
+        self.found, self._kind, self._runs = [play], kind, runs
+        self._random = Random(0)
+        self._events = self._gained_at = 0
+        self._brisk = {**play.make.brisk, **{name: play.settings[name] for name in play.make.needed}}
 
     def go(self) -> None:
-        """Change the run until this does not make it shorter."""
-        while time.process_time() < self.end:
-            before = self.length
-            self._try_each(self._simpler_settings)
-            self._try_each(self._fewer_nodes)
-            self._leave_out()
-            self._be_prompt()
-            if self.kind is not Stuck:
-                self._end_sooner()
-            if self.length >= before:
-                return
-
-    def as_called(self) -> Play:
-        """The run as calls of Cluster, without the ticks and the losses that do not matter."""
-
-        def failing(moves: list[Move]) -> list[Move] | None:
-            error, happened = replace(self.play, moves=moves).replay()
-            return happened if type(error) is self.kind else None
-
-        moves = repeat(self.play, self.steps)[2].moves
-        return replace(self.play, moves=shrink(moves, failing, self.end - time.process_time(), (lambda move: move[0],)))
-
-    def begin_anew(self, situations: Sequence[Situation]) -> None:
-        """Make short random runs of small clusters. One of them may fail in the same way, with fewer events than are left of the given run."""
-        random, left = Random(self.play.seed), _FAILING
-        for _ in range(_ANEW):
-            if not left or time.process_time() > self.end:
-                return
-            settings = {name: value for name, value in self.play.settings.items() if name != "quorums" and random.random() < 0.5}
-            nodes = random.randint(1, min(_SMALL, self.play.nodes))
-            play = replace(self.play, nodes=nodes, seed=random.randrange(1000), settings={**settings, **_brisk(self.play)}, moves=[])
-            found = self._short_run(play, random, situations)
-            if found is not None:
-                left -= 1
-                self._take_shorter(found)
-
-    @limits_restored()
-    def _short_run(self, play: Play, random: Random, situations: Sequence[Situation]) -> Play | None:
-        """A short random run, if it fails."""
-        most = min(_FEW, 2 * self.length)
-        try:
-            cluster = play.make(play.nodes, play.seed, **play.settings)
-        except Exception:
-            return None  # settings that do not go together
-        chaos = Chaos(cluster, random, situations)
-        try:
-            chaos.lower_limits()
-            if situations and play.nodes > 1 and random.random() < 0.5:
-                chaos.situation()
-                chaos.situation()
-            for _ in range(most - len(cluster.moves)):
-                chaos.event()
-        except Exception as error:
-            return cluster.play() if type(error) is self.kind else None
-        return None
-
-    def _take_shorter(self, play: Play) -> None:
-        """Take another failing run if it is shorter once some of its events are left out."""
-        other = _Search(play, self.kind, self.end)
-        other._leave_out()
-        if other.length < self.length:
-            self.play, self.steps, self.length = other.play, other.steps, other.length
-
-    # --- Trying a change
-
-    def _fails(self, play: Play, steps: list[Step]) -> bool:
-        """Take another run if it fails and is not longer."""
-        error, happened, called = repeat(play, steps)
-        if type(error) is not self.kind or len(called.moves) > self.length:
-            return False
-        self.play, self.steps, self.length = play, happened, len(called.moves)
-        return True
-
-    def _try_each(self, change: Callable[[], Iterator[tuple[Play, list[Step]]]]) -> None:
-        """Take the first changed run that fails, and begin again."""
-        while time.process_time() < self.end and any(self._fails(play, steps) for play, steps in change()):
-            pass
-
-    def _leave_out(self) -> None:
-        def failing(steps: list[Step]) -> list[Step] | None:
-            error, happened, _ = repeat(self.play, steps)
-            return happened if type(error) is self.kind else None
-
-        self.steps = shrink(self.steps, failing, self.end - time.process_time(), _KINDS, pairs=False)
-        self.length = len(repeat(self.play, self.steps)[2].moves)
-
-    # --- The changes
-
-    def _simpler_settings(self) -> Iterator[tuple[Play, list[Step]]]:
-        """With the brisk settings, and without others."""
-        settings, brisk = self.play.settings, _brisk(self.play)
-        for simpler in (brisk, {**settings, **brisk}, *({o: v for o, v in settings.items() if o != name} for name in settings if name not in brisk)):
-            if simpler != settings:
-                yield replace(self.play, settings=simpler), self.steps
-
-    def _fewer_nodes(self) -> Iterator[tuple[Play, list[Step]]]:
-        """Without a node, or with another node that does what it did."""
-        nodes = range(1, self.play.nodes + 1)
-        for gone in reversed(nodes[1:]):
-            smaller = replace(self.play, nodes=len(nodes) - 1, settings=_settings_without(self.play.settings, gone))
-            for instead in (None, *(n for n in nodes if n != gone)):
-                names = {n: instead if n == gone else n for n in nodes}
-                yield smaller, renamed(self.steps, {n: m - (m > gone) if m is not None else None for n, m in names.items()})
-
-    def _be_prompt(self) -> None:
-        """Let each message arrive and each write end at once, where the run then still fails. What belongs together can then be left out together."""
-        for step in list(self.steps):
-            if time.process_time() > self.end or step not in self.steps:
-                return
-            at, cause = self.steps.index(step), _cause(self.steps, step)
-            if cause is not None and cause + 1 < at:
-                self._fails(self.play, [*self.steps[: cause + 1], step, *self.steps[cause + 1 : at], *self.steps[at + 1 :]])
-
-    def _end_sooner(self) -> None:
-        """Let the faults end after the first steps. Where the mistake shows then, leave out what does not matter."""
-        for count in range(len(self.steps)):
-            if time.process_time() > self.end:
-                return
-            found = self._served_after(self.steps[:count])
-            if found is not None:
-                self._take_shorter(found)
-                return
-
-    @limits_restored()
-    def _served_after(self, steps: list[Step]) -> Play | None:
-        repetition = Repetition(self.play)
-        c = repetition.cluster
-        try:
-            for step in steps:
-                repetition.make(step)
-            for _ in range(_ROUNDS):
-                for n in c.hosts:
-                    c.propose(n)
-                    c.read(n)
-                c.calm()
-        except Exception as error:
-            return c.play() if type(error) is self.kind else None
-        return None
-
-
-def _brisk(play: Play) -> dict[str, Any]:
-    """The settings with which a run needs few events."""
-    return {**play.make.brisk, **{name: play.settings[name] for name in play.make.needed}}
-
-
-def _cause(steps: list[Step], step: Step) -> int | None:
-    """The position of the step that makes another one possible: it sends the message, or begins the write."""
-    match step.move:
-        case ("deliver" | "lose", _, _, (_, number, _), _):
-            return next((i for i, other in enumerate(steps) if other.number == number), None)
-        case ("finish", node):
-            return next((i for i in reversed(range(steps.index(step))) if steps[i].move == ("begin", node)), None)
-        case _:
-            return None
-
-
-def renamed(steps: list[Step], names: dict[int, int | None]) -> list[Step]:
-    """The steps with other names of nodes. Without those of a node that is None, and those between a node and itself."""
-    found = []
-    for number, (name, *arguments) in steps:
-        if name == "recover":
-            arguments = [world.renamed(names) for world in arguments]
-        elif name not in _OF_NO_NODE:
-            count = 2 if name in _BETWEEN else 1
-            nodes = [names[n] for n in arguments[:count]]
-            if None in nodes or len(set(nodes)) < count:
+        """Descend, vary and polish."""
+        given, other = _recorded(self.found[0]), None
+        self._failing(given)
+        if self._events > _LONG and self._kind is not Stuck:
+            end = min(_MOST_EVENTS // 2, _PATIENCE * self._events)
+            while other is None and self._events < end:
+                other = self._new_run()
+        run = self._descend(other or given)
+        while self._events < min(_MOST_EVENTS, self._gained_at + _PATIENCE * (shortest := len(self.found[-1].moves)) ** 2):
+            other = self._new_run() if self._random.random() < 0.1 else self._failing(self._varied(run))
+            if other is None:
                 continue
-            arguments = [*nodes, *arguments[count:]]
-        found.append(Step(number, (name, *arguments)))
-    return found
+            if len(other.play.moves) < shortest or other.play.nodes != run.play.nodes or len(other.steps) > len(run.steps) + _SLACK:
+                other = self._descend(other)
+            if len(other.play.moves) <= max(len(run.play.moves), shortest + _SLACK):
+                run = other
+        self._descend(_recorded(self.found[-1]))
+        shrink(self.found[-1].moves, self._failing_calls)
+
+    def _failing_calls(self, moves: list[Move]) -> list[Move] | None:
+        cluster = self.found[-1].cluster()
+        return cluster.moves if self._fails(cluster, lambda: cluster.call(moves)) else None
+
+    def _failing(self, run: _Run) -> _Run | None:
+        """Make the steps of a run. Returns what happened, if it fails."""
+        try:
+            repetition = Repetition(run.play)
+        except Exception:  # settings that do not go together
+            return None
+        return _Run(repetition.cluster.play(), repetition.steps) if self._fails(repetition.cluster, lambda: repetition.run(run.steps)) else None
+
+    @limits_restored()
+    def _fails(self, cluster: Cluster, go: Callable[[], None]) -> bool:
+        if self._events > 3 * _MOST_EVENTS:
+            raise _TooLong
+        fails = False
+        try:
+            go()
+        except Exception as error:
+            fails = type(error) is self._kind
+        self._events += 10 + cluster.calls + 3 * cluster.requests  # a new cluster takes time, and so does each command of a batch
+        if fails and _size(play := cluster.play()) < _size(self.found[-1]):
+            if len(play.moves) < len(self.found[-1].moves):
+                self._gained_at = self._events
+            self.found.append(play)
+        return fails
+
+    # --- Descending
+
+    def _descend(self, run: _Run) -> _Run:
+        def failing(steps: list[Step]) -> list[Step] | None:
+            nonlocal run
+            if (found := self._failing(_Run(run.play, steps))) is None:
+                return None
+            run = found
+            return run.steps
+
+        shrunk = False
+        while True:
+            if simpler := next(filter(None, map(self._failing, self._simpler(run))), None):
+                run, shrunk = simpler, False
+            elif shrunk:
+                return run
+            else:
+                shrink(run.steps, failing, _KINDS)
+                shrunk = True
+
+    def _simpler(self, run: _Run) -> Iterator[_Run]:
+        """The run with fewer faults at its end, with simpler settings, or without a node. Another node may do what this one did."""
+        play, steps = run
+        if steps and steps[-1].move[0] == "recover":
+            number, (_, world) = steps[-1]
+            yield from [_Run(play, steps[-1:])] if steps[1:] else []
+            yield from (_Run(play, [*steps[:-1], Step(number, ("recover", other))]) for other in world.simpler() if other != world)
+        without = [{o: value for o, value in play.settings.items() if o != name} for name in play.settings if name not in self._brisk]
+        for settings in (self._brisk, *({**play.settings, name: value} for name, value in self._brisk.items()), *without):
+            if settings != play.settings:
+                yield _Run(replace(play, settings=settings), steps)
+        nodes = range(1, play.nodes + 1)
+        for gone in reversed(nodes if nodes[1:] else ()):
+            smaller = replace(play, nodes=len(nodes) - 1, settings=_settings_without(play.settings, gone))
+            names: dict[int, int | None] = {n: n - (n > gone) for n in nodes}
+            yield from (_Run(smaller, renamed(steps, names | {gone: instead})) for instead in (None, *nodes[:-1]))
+
+    # --- Varying
+
+    def _varied(self, run: _Run) -> _Run:
+        """A random variation. A stuck cluster's last step stays last."""
+        random, (play, steps) = self._random, run
+        steps, last = (steps[:-1], steps[-1:]) if self._kind is Stuck else (steps[:], [])
+        start = random.randint(0, len(steps))
+        end = start + random.choice([1, 1, 1, 2, 2, 3, 4, 6, 9])
+
+        def anything(count: int) -> list[Step]:
+            before = steps[start - 1].number if start else 0
+            return [Step(before + 1 + number, ("any", random.random())) for number in range(count)]
+
+        match random.choice(["replace", "replace", "move", "move", "rename", "end", "end", "seed", "setting"]):
+            case "replace":
+                steps[start:end] = anything(random.randrange(3))
+            case "move":
+                moved, steps[start:end] = steps[start:end], []
+                start = random.randint(0, len(steps))
+                steps[start:start] = moved
+            case "rename":
+                nodes, end = range(1, play.nodes + 1), random.choice([end, len(steps)])
+                steps[start:end] = renamed(steps[start:end], dict(zip(nodes, random.sample(nodes, len(nodes)), strict=True)))
+            case "end":
+                steps[start:] = anything(len(steps) - start)
+            case "seed":
+                play = replace(play, seed=random.randrange(1000))
+            case _:
+                play = replace(play, settings={**play.settings, **self._some_settings()})
+        if steps and random.random() < 0.3:
+            del steps[random.randrange(len(steps))]
+        return _Run(play, steps + last)
+
+    def _some_settings(self) -> dict[str, Any]:
+        random = self._random
+        drawn = {**self._runs.draw_settings(random), **(self.found[0].settings if random.random() < 0.5 else {})}
+        return {name: value for name, value in drawn.items() if name not in ("quorums", "heartbeat_ticks") and random.random() < 0.5} | self._brisk
+
+    def _new_run(self) -> _Run | None:
+        """A short random run of a small cluster, if it fails."""
+        random, shortest = self._random, self.found[-1]
+        try:
+            cluster = shortest.make(random.randint(1, shortest.nodes), random.randrange(1000), **self._some_settings())
+        except Exception:  # settings that do not go together
+            return None
+        chaos = Chaos(cluster, random, self._runs.situations)
+
+        def go() -> None:
+            chaos.lower_limits()
+            if self._runs.situations and len(cluster.hosts) > 1 and random.random() < 0.5:
+                chaos.situation()
+                chaos.situation()
+            for _ in range(min(_LONG, 3 * len(shortest.moves)) - len(cluster.moves)):
+                chaos.event()
+
+        return _recorded(cluster.play()) if self._fails(cluster, go) else None
+
+
+def _recorded(play: Play) -> _Run:
+    return _Run(play, Repetition(play).record(play.moves))
+
+
+def _size(play: Play) -> tuple[int, ...]:
+    """Orders runs, the simplest first."""
+    return len(play.moves), play.nodes, len(play.settings), len(repr(play.moves))
 
 
 def _settings_without(settings: dict[str, Any], gone: int) -> dict[str, Any]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Any
 
@@ -128,6 +128,10 @@ class RefinementViolation(Exception):
         }
 
 
+class BrokenDuty(RefinementViolation):
+    """All events are steps of the spec, but a node has not done what a run written by hand demands (`duties.py`)."""
+
+
 @dataclass(frozen=True)
 class Failure:
     """A run that fails.
@@ -136,16 +140,19 @@ class Failure:
         error: A RefinementViolation, or what the implementation raised.
         play: The run, up to the failure.
         length: How many events the run had when the failure was found.
+        minimal: Whether the run is known to need each of its events.
+        duty: Of a BrokenDuty: the function that makes the run and demands the duty.
     """
 
     error: Exception
     play: Play
     length: int
+    minimal: bool = False
+    duty: Callable[..., None] | None = None
 
-    @property
-    def diverges(self) -> bool:
-        """Whether the run violates the spec; otherwise the implementation itself failed."""
-        return isinstance(self.error, RefinementViolation)
+    def as_code(self) -> str:
+        """Python that raises the error again."""
+        return self.play.as_code(self.duty)
 
 
 @dataclass(frozen=True)

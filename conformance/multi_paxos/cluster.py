@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from random import Random
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from conformance import cluster
 from conformance.multi_paxos.checker import Checker
@@ -18,6 +18,7 @@ class Cluster(cluster.Cluster):
     protocol = "multi-paxos"
     checker_class = Checker
     refusals = (ProposalRefused,)
+    brisk: ClassVar[Mapping[str, Any]] = {"election_ticks": 2, "heartbeat_ticks": 1}
     weights: ClassVar[Mapping[str, float]] = {**cluster.Cluster.weights, "read": 2, "propose_batch": 1}
 
     def resume(self, n: int) -> None:

@@ -8,9 +8,9 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from conformance.duties import DUTIES, demand_backpressure
+from conformance.duties import DUTIES, demand, demand_backpressure
 from conformance.multi_paxos.cluster import Cluster
-from conformance.progress import Stuck
+from conformance.progress import World
 from conformance.runs import Runs, with_settings
 from conformance.situations import SITUATIONS, pass_time, settle
 from impl.multi_paxos import Role
@@ -44,7 +44,8 @@ def lead(c: Cluster, n: int, follower: int) -> None:
         c.tick(n)
         if node.role is Role.CANDIDATE:
             ask(c, n, follower)
-    raise Stuck(f"n{n} stood for election for {MOST_TICKS} ticks and n{follower} answered each time, but n{n} does not lead")
+    rule = "A candidate chooses a ballot above all that it knows of."
+    demand(c, False, f"n{n} stood for election for {MOST_TICKS} ticks and n{follower} answered each time, but n{n} does not lead", rule)
 
 
 def late_vote(c: Cluster) -> None:
@@ -110,14 +111,7 @@ def forgotten_proposal(c: Cluster) -> None:
 def vote_unknown_to_the_leader(c: Cluster) -> None:
     """n3 has voted in slot 2, where the leader has proposed nothing. Reads at n3 must be answered, although no client writes any more."""
     forgotten_proposal(c)
-    for _ in range(MOST_TICKS):
-        c.read(3)
-        for n in c.hosts:
-            c.tick(n)
-        c.calm()
-        if c.hosts[3].answered:
-            return
-    raise Stuck(f"for {MOST_TICKS} ticks all nodes were up and all messages arrived, but n3 answered no read")
+    c.recover(World())
 
 
 def two_votes(c: Cluster) -> None:

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from random import Random
 from typing import Any, ClassVar
 
 from conformance import cluster
+from conformance.describe import node_names
 from conformance.own_raft.checker import Checker
 from conformance.own_raft.host import Host
 from conformance.own_raft.loading import load
@@ -16,10 +18,12 @@ from model_check.traces.ionian.lines import Header
 
 _PATIENCE = 300
 """After the faults of a run, clients wait for so many ticks."""
+_CATCHING_UP = 4
+"""They wait so many more ticks for each entry of the longest log. A leader may repair a log entry by entry."""
 _EAGER, _OFTEN, _SELDOM = 100, 8, 32
 """For so many ticks, clients send a command every 8 ticks; then every 32. They never stop: a new leader commits earlier entries only with a new one."""
 _MOST_EVENTS = 30_000
-"""A cluster that needs more events than this is stuck, too."""
+"""After so many events, it stays undecided whether the cluster is stuck."""
 
 
 @dataclass(slots=True)
@@ -119,30 +123,42 @@ class Cluster(cluster.Cluster):
             self.connect(n)
         super().calm(rounds)
 
-    def recover(self, world: World | None = None) -> None:
-        """The faults end, and clients send commands to all nodes. Stuck if some node commits none of them."""
-        noted = len(self.moves)
+    def _draw_world(self, random: Random) -> World:
+        """A minority may stay down."""
+        return World(down=tuple(sorted(random.sample([*self.hosts], random.randint(0, (len(self.hosts) - 1) // 2)))))
+
+    def _serves(self, world: World) -> bool:
+        down = world.down if 2 * len(world.down) < len(self.hosts) else ()  # a shortened run may have fewer nodes
+        return (not down or self._commits(down)) and self._commits(())
+
+    def _commits(self, down: tuple[int, ...]) -> bool:
+        """Clients send commands to all nodes that are up. Raises Stuck if one of these commits none."""
         for n in self.hosts:
-            self.restart(n)
-        done = {n: len(host.completed) for n, host in self.hosts.items()}
-        late = set(self.hosts)
-        patience = min(self.patience, _PATIENCE)
+            (self.crash if n in down else self.restart)(n)
+        late = up = {n: host for n, host in self.hosts.items() if host.node is not None}
+        start, new = self.calls, b"after request %d: " % self.requests
+        patience = min(self.patience, _PATIENCE) + _CATCHING_UP * max(len(host.log()) for host in up.values())
         for number in range(patience):
-            if len(self.moves) - noted > _MOST_EVENTS:  # the nodes send more and more, and get nowhere
-                patience = number
-                break
-            for n in self.hosts:
+            for n in up:
                 self.tick(n)
                 if number % (_OFTEN if number < _EAGER else _SELDOM) == 0:
-                    self.propose(n, b"after the run: command %d at node %d" % (number, n))
+                    self.propose(n, new + b"command %d at node %d" % (number, n))
+            self._lose_repetitions()
             self.calm(2)
-            late -= {n for n in late if any(command.startswith(b"after") for command, _ in self.hosts[n].completed[done[n] :])}
-            if not late:
-                return
-        del self.moves[noted:]
-        self._note("recover", World())
-        wait = f"for {patience} ticks all nodes were up and all messages arrived, but n{min(late)} committed no new command"
-        raise Stuck(wait, [host.describe() for host in self.hosts.values()])
+            late = {n: host for n, host in late.items() if not any(command.startswith(new) for command, _ in host.completed)}
+            if not late or self.calls - start > _MOST_EVENTS:
+                return not late
+        wait = f"for {patience} ticks {node_names(up)} {'was' if len(up) == 1 else 'were'} up and could talk, but n{min(late)} committed no new command"
+        raise Stuck(wait, [host.describe() for host in up.values()])
+
+    def _lose_repetitions(self) -> None:
+        """Of equal messages on a link, only the last one arrives. Otherwise their number grows without end if a leader answers each reply."""
+        for link, waiting in self.links.items() if self.connected is None else ():
+            seen = set()
+            for position, message in reversed(list(enumerate(waiting))):
+                if message.data in seen or self.hosts[message.receiver].node is None:
+                    self.lose(*link, position)
+                seen.add(message.data)
 
     def _connect(self, n: int) -> None:
         for peer in self.hosts:

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from conformance.checker import HUGE
+from conformance.describe import listed
 from conformance.paxos.acceptors import PaxosChecker
 from conformance.paxos.mapping import CheckedNode, stored, translate
 from conformance.paxos.translation import Translation
@@ -75,9 +76,10 @@ class Checker(PaxosChecker):
         self._chosen.add(self.translation.command(m.value))
 
     def _support(self, command: bytes) -> str:
-        """How many nodes voted for a command that was not chosen, in the ballot with most votes."""
+        """How many nodes voted for a command that was not chosen, in each ballot."""
         votes = {m.ballot: len(voters) for m, voters in self.voters.items() if self.translation.command(m.value) == command}
         if not votes:
             return "no node accepted it"
-        best = max(votes, key=lambda ballot: votes[ballot])
-        return f"only {votes[best]} of {len(self.hosts)} nodes accepted it in ballot {self.translation.legend()[f'ballot={best}']}"
+        ballots = self.translation.legend()
+        counts = listed(f"{votes[ballot]} in ballot {ballots[f'ballot={ballot}']}" for ballot in sorted(votes))
+        return f"no quorum accepted it in one ballot: of {len(self.hosts)} nodes, only {counts}"

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any, ClassVar
+
 from conformance import cluster
 from conformance.paxos.checker import Checker
 
@@ -11,3 +14,4 @@ class Cluster(cluster.Cluster):
 
     protocol = "paxos"
     checker_class = Checker
+    brisk: ClassVar[Mapping[str, Any]] = {"retry_ticks": 1, "backoff_ticks": 1}

@@ -9,15 +9,13 @@ from random import Random
 from typing import Any
 
 from conformance.paxos.cluster import Cluster
-from conformance.progress import Stuck
+from conformance.progress import World
 from conformance.runs import Runs
 from impl.simulation.workload import Workload
 from spec.paxos import Paxos
 
 SETTINGS = {"retry_ticks": 1, "backoff_ticks": 1}
 """Proposers with short timeouts."""
-MOST_TICKS = 20
-"""A correct proposer repeats its requests after a few ticks."""
 
 
 def ask(c: Cluster, proposer: int, *acceptors: int) -> None:
@@ -67,12 +65,7 @@ def lost_promises(c: Cluster) -> None:
         c.deliver_all(1, a)
         c.work(a)
         c.cut(a, 1)
-    for _ in range(MOST_TICKS):
-        c.tick(1)
-        c.calm(10)
-        if c.hosts[1].completed:
-            return
-    raise Stuck(f"the first promises for n1 were lost; then all messages arrived for {MOST_TICKS} ticks, but no value was chosen")
+    c.recover(World())
 
 
 def empty_value(c: Cluster) -> None:

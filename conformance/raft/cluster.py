@@ -71,8 +71,8 @@ class Cluster(cluster.Cluster):
                 self.report(sender, receiver, delivered=False)
 
     def _send(self, sent: list[Any]) -> None:
+        super()._send(sent)
         for m in sent:
-            self.links[m.sender, m.receiver].append(m)
             if type(m) is messages.InstallSnapshot:
                 self._unreported.add((m.sender, m.receiver))
 

@@ -91,6 +91,8 @@ def follower_without_a_leader(c: Cluster) -> None:
     leader, follower, other = settled(c)
     before = leadership(c)
     for _ in range(LONG):
+        if leadership(c) != before:
+            break
         pass_time(c, [leader, follower], 1)
         c.cut(leader, other)
         c.tick(other)

@@ -56,6 +56,8 @@ class Simulation:
         """Microseconds since the start."""
         self.events = 0
         """The number of events so far."""
+        self.strict = False
+        """Whether a message that a node rejects ends the run with its error."""
         self.refused: list[str] = []
         """Messages that hosts rejected because no correct node sends them: time, host and reason. Empty in a correct cluster."""
         model = OBJECTS[workload.object]
@@ -137,6 +139,8 @@ class Simulation:
         try:
             host.receive(message)
         except (raft.MessageError, paxos.MessageError) as error:
+            if self.strict:
+                raise
             self.refused.append(f"at {self.now} µs n{target} rejected {error}")
             return
         if self._observer is not None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 from functools import partial
 from pathlib import Path
 
@@ -11,7 +12,9 @@ from rich.console import Console
 from rich.text import Text
 
 from conformance.campaign import IMPLEMENTATIONS, MIX, Campaign, find_implementation
-from conformance.runs import BY_HAND, GUIDED
+from conformance.progress import Stuck
+from conformance.runs import BY_HAND, GUIDED, UNDECIDED
+from conformance.violation import BrokenDuty, RefinementViolation
 from ionian.cli.common import stats_option
 from ionian.cli.files import result_options, write_json
 from ionian.report.check import console, put, verdict_line
@@ -77,6 +80,8 @@ def refine_impl(
     context = click.get_current_context()
     if seed is not None and context.get_parameter_source("seeds") is ParameterSource.COMMANDLINE:
         raise click.UsageError(f"--seed {seed} uses one seed, --seeds {seeds} uses {number(seeds)}; give only one of them", context)
+    context.call_on_close(partial(gc.set_threshold, *gc.get_threshold()))
+    gc.set_threshold(100_000)  # with Python's default, a sixth of the time goes into the search for garbage
     campaign = Campaign(find_implementation(name), nodes)
     with live(console(stderr=True), partial(_progress, seeds)) as campaign.progress:
         campaign.go(range(seeds) if seed is None else [seed])
@@ -123,6 +128,7 @@ def _gaps(campaign: Campaign) -> list[str]:
     return [
         *([f"{', '.join(sizes)} nodes"] if sizes else []),
         *([f"the spec's step{'s' if len(never) > 1 else ''} {', '.join(never)}"] if never else []),
+        *([f"progress in {counted(undecided, 'run')} with too many messages"] if (undecided := campaign.covered[UNDECIDED]) else []),
         "malformed messages",
         "real networks, disks and threads",
     ]
@@ -154,10 +160,11 @@ def _print_divergence(out: Console, campaign: Campaign, full: bool) -> None:
     assert campaign.failure is not None, "a run diverges"
     print_failure(out, campaign.failure, full=full)
     out.print()
-    what = f"does not follow {campaign.spec_file}" if campaign.failure.diverges else "fails"
+    words: dict[type, str] = {RefinementViolation: f"does not follow {campaign.spec_file}", BrokenDuty: "breaks a duty beyond the spec", Stuck: "gets stuck"}
+    what = words.get(type(campaign.failure.error), "fails")
     out.print(verdict_line(campaign.verdict, f"{campaign.subject.place} {what} (seed {campaign.seed})"))
     if not full:
-        out.print(f"next: {_command(campaign)} --seed {campaign.seed} --full (the whole run, as Python)", soft_wrap=True)
+        out.print(f"next: {_command(campaign)} --seed {campaign.seed} --full (this run as Python)", soft_wrap=True)
 
 
 def _write_run(itf_file: Path | None, html_file: Path | None, campaign: Campaign) -> None:

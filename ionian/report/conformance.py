@@ -69,6 +69,9 @@ def _events(effects: Sequence[Effect], with_steps: set[int]) -> Iterator[Event]:
 def print_failure(out: Console, failure: Failure, *, full: bool = False) -> None:
     """Print a failing run: its last events, the error after them, and the reason. `full` prints the whole run as Python, and all differences."""
     error = failure.error
+    if failure.duty is not None:
+        code = failure.duty.__code__
+        put(out, f"A run written by hand, at {shown_place(code.co_filename, code.co_firstlineno)}: {failure.duty.__doc__}", 0)
     if full:
         _print_code(out, failure)
     else:
@@ -89,7 +92,7 @@ def print_failure(out: Console, failure: Failure, *, full: bool = False) -> None
 
 def _print_code(out: Console, failure: Failure) -> None:
     put(out, "The run as Python; paste it to step through the implementation:", 0, style="bold")
-    for line in failure.play.as_code().splitlines():
+    for line in failure.as_code().splitlines():
         out.print(line, soft_wrap=True)
     _print_since(out, failure.error)
 
@@ -99,7 +102,7 @@ def _print_events(out: Console, failure: Failure) -> None:
     effects = failure.play.effects()
     if isinstance(failure.error, RefinementViolation):
         effects = [effect for effect in effects if effect.number <= failure.error.number]
-    notable = [effect for effect in effects if effect is effects[-1] or not effect.is_minor()]
+    notable = [effect for effect in effects if effect is effects[-1] or not effect.is_minor() or (failure.minimal and effect.move[0] == "lose")]
     groups = [list(same) for _, same in groupby(notable, key=str)]
     room, shown, events = min(_MOST_EVENTS, max(_FEWEST_EVENTS, _SCREEN - _FRAME - _evidence_lines(failure.error, out.width))), list[str](), 0
     while groups and room > 0:
@@ -109,6 +112,7 @@ def _print_events(out: Console, failure: Failure) -> None:
         room -= 1 + len(shown[-1]) // (out.width - 4)
     length = len(failure.play.moves)
     whole = f"shortened from {number(failure.length)} events to {number(length)}" if length < failure.length else counted(length, "event")
+    whole += " (fewer may do)" if length < failure.length and not failure.minimal else ""
     part = f", of which {number(events)} {'is' if events == 1 else 'are'} shown" if events < length else ""
     put(out, f"The run, {whole}{part}:", 0, style="bold")
     if groups:

@@ -11,6 +11,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition, rule, run_state_machine_as_test
 
 from conformance import multi_paxos, paxos, raft
+from conformance.campaign import IMPLEMENTATIONS
 from conformance.cluster import Cluster
 from conformance.shorten import shorten
 from conformance.violation import Failure
@@ -184,5 +185,5 @@ def search(machine: type[ClusterMachine], runs: int, steps: int = 50) -> Failure
         if not hasattr(error, "play"):
             raise
         # Hypothesis leaves out rules; what rules like `elect` consist of can be made shorter still.
-        return shorten(Failure(error, error.play, len(error.play.moves)))
+        return shorten(Failure(error, error.play, len(error.play.moves)), IMPLEMENTATIONS[error.play.make.protocol.replace("-", "_")])
     return None

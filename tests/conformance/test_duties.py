@@ -6,7 +6,7 @@ import pytest
 
 from conformance.raft.duties import DUTIES, MATCH_IS_HIGHEST
 from conformance.raft.scenarios import RUNS
-from conformance.violation import RefinementViolation
+from conformance.violation import BrokenDuty
 from impl.raft import replication
 from impl.raft.progress import Progress
 from model_check.traces.raft_rules import NAMED
@@ -19,8 +19,10 @@ def broken_rules() -> dict[str, str]:
         for duty in duties:
             failure = RUNS.scenario(duty, nodes).failure
             if failure is not None:
-                assert isinstance(failure.error, RefinementViolation)
+                assert isinstance(failure.error, BrokenDuty)
                 assert failure.error.reason is not None
+                with pytest.raises(BrokenDuty):
+                    exec(failure.as_code(), {})
                 found[duty.__name__] = failure.error.reason.rule
     return found
 

@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from conformance.violation import RefinementViolation
+
 sys.path.insert(0, str(Path(__file__).parent))
 from cluster_machines import MACHINES, search
 
@@ -47,5 +49,5 @@ def test_a_planted_mistake_is_found_and_its_run_is_short(name, owner, attribute,
     monkeypatch.setattr(owner, attribute, mistake)
     failure = search(MACHINES[name], 300)
     assert failure is not None
-    assert failure.diverges
+    assert isinstance(failure.error, RefinementViolation)
     assert len(failure.play.moves) <= longest

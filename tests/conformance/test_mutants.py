@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 
+from conformance.limits import limits_restored
 from tests.conformance.mutants import TABLE, NotApplicable, Replacement, catch, everyone, planted
 
 QUICK = (
@@ -22,7 +23,11 @@ QUICK = (
 @pytest.mark.parametrize("mutant", [pytest.param(m, id=f"{m.package}: {m.name}", marks=[] if m.name in QUICK else pytest.mark.long) for m in everyone()])
 def test_a_planted_mistake_is_found(mutant):
     """Within a minute, shrinking included."""
-    assert catch(mutant) is not None, "it survives"
+    found = catch(mutant)
+    assert found is not None, "it survives"
+    assert found.result["minimal"] or found.result["reproduction"].endswith("(c)"), "only the run of a duty is not shortened"
+    with limits_restored():
+        exec(found.result["reproduction"], {})  # the run shows the mistake and nothing else: correct code passes it
 
 
 def test_a_mistake_whose_place_is_gone_is_not_applicable(tmp_path):

@@ -213,7 +213,7 @@ def test_a_mistake_is_told_and_shown_again(monkeypatch):
 
     monkeypatch.setattr(Acceptor, "_phase_1b", forgets)
     failure = next(o.failure for seed in range(20) if (o := PAXOS_RUNS.run(seed, 3)).failure is not None)
-    failure = shorten(failure, seconds=5)
+    failure = shorten(failure, PAXOS_RUNS)
     assert isinstance(failure.error, RefinementViolation)
     assert failure.error.differences[0].variable == "max_bal"
     assert len(failure.play.moves) < 10

@@ -183,7 +183,7 @@ def failure_of(c) -> Failure:
 def test_the_report_names_the_event_after_which_the_cluster_could_not_recover(monkeypatch):
     a_promise_is_given_once(monkeypatch)
     failure = failure_of(lost_promises())
-    short = shorten(failure)
+    short = shorten(failure, IMPLEMENTATIONS["paxos"])
     assert len(short.play.moves) < len(failure.play.moves)
     assert short.play.moves[-1] == ("recover", World())
     assert short.play.decisive() == len(short.play.moves) - 2

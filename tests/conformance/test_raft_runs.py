@@ -28,13 +28,11 @@ from conformance.raft.scenarios import (
     snapshot_under_way,
     snapshot_within_the_log,
 )
-from conformance.runs import Refused
 from conformance.shorten import shorten
 from impl.raft import MessageError
 from impl.raft.messages import VoteReply
 from impl.simulation.cluster import Cluster as SimulatedCluster
 from impl.simulation.network import Link
-from impl.simulation.raft_host import RaftHost
 from impl.simulation.simulation import Simulation
 from ionian.report.conformance import text
 from spec.deployed_raft import DeployedRaft
@@ -57,15 +55,18 @@ def test_runs_in_simulated_time(nodes, budget):
         assert outcome.events > 1_000
 
 
-def test_a_message_that_a_node_refuses_is_a_failure(monkeypatch):
-    def refuse(host, message):
+@pytest.mark.parametrize("method", ["tick", "step", "ready", "advance", "propose", "read"])
+def test_an_error_of_a_node_in_the_simulator_is_a_failure_that_can_be_repeated(monkeypatch, method):
+    def refuse(*_):
         raise MessageError("AppendEntries", "term", "planted")
 
-    monkeypatch.setattr(RaftHost, "receive", refuse)
+    monkeypatch.setattr(f"impl.raft.core.Raft.{method}", refuse)
     failure = RUNS.simulation(0, 3).failure
-    assert isinstance(failure.error, Refused)
     assert "AppendEntries.term: planted" in str(failure.error)
-    assert shorten(failure) is failure
+    short = shorten(failure, RUNS)
+    assert len(short.play.moves) <= 5
+    with pytest.raises(MessageError):
+        exec(short.as_code(), {})
 
 
 def test_the_comparison_of_what_changed_misses_nothing():
@@ -200,7 +201,7 @@ def test_a_cluster_that_serves_nobody_is_stuck(monkeypatch):
     monkeypatch.setattr("impl.raft.core.Raft.step", lambda node, message: None)
     failure = RUNS.chaos(1, 3, count=50).failure
     assert isinstance(failure.error, Stuck)
-    assert shorten(failure, 2.0).play.moves == [("recover", World())]
+    assert shorten(failure, RUNS).play.moves == [("recover", World())]
     assert "There has been no leader for 20 ticks." in text(failure)
 
 

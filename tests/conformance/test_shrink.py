@@ -26,11 +26,7 @@ def needing(needed):
 @given(st.lists(st.integers(0, 9), max_size=40), st.lists(st.integers(0, 9), min_size=1, max_size=5), st.randoms())
 def test_only_what_is_needed_is_left(noise, needed, random):
     moves = sorted([(random.random(), m) for m in noise] + [(0.1 + 0.8 * i / len(needed), m) for i, m in enumerate(needed)], key=lambda pair: pair[0])
-    assert shrink([m for _, m in moves], needing(needed), 10.0) == needed
-
-
-def test_when_the_time_is_up_the_best_so_far_is_the_answer():
-    assert shrink(list("abcabc"), needing("c"), 0.0) == list("abcabc")
+    assert shrink([m for _, m in moves], needing(needed)) == needed
 
 
 def test_two_events_that_only_make_sense_together_are_left_out():
@@ -39,4 +35,4 @@ def test_two_events_that_only_make_sense_together_are_left_out():
     def failing(moves):
         return moves if moves.count("open") == moves.count("close") and "crash" in moves else None
 
-    assert shrink(["open", "a", "close", "crash"], failing, 10.0) == ["crash"]
+    assert shrink(["open", "a", "close", "crash"], failing) == ["crash"]

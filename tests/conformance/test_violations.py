@@ -148,7 +148,7 @@ def test_what_the_implementation_raises_is_a_failure_too(monkeypatch):
     monkeypatch.setattr("impl.raft.core.Raft.read", broken)
     campaign = Campaign(IMPLEMENTATIONS["raft"], 3)
     campaign.go([1])
-    assert not campaign.failure.diverges
+    assert not isinstance(campaign.failure.error, RefinementViolation)
     shown = text(campaign.failure)
     assert re.search(r"^c\.read\(\d", shown, re.MULTILINE)
     assert re.search(r"^The implementation raised KeyError: b'", shown, re.MULTILINE)
@@ -190,7 +190,7 @@ def test_a_divergence_fits_on_a_small_screen_and_ends_with_its_reason(told_too_e
         "n1 sent RequestVote before its disk write had finished.",
         "",
         "DIVERGES  impl/raft does not follow spec/deployed_raft.py (seed 0)",
-        "next: ionian refine impl raft --seed 0 --full (the whole run, as Python)",
+        "next: ionian refine impl raft --seed 0 --full (this run as Python)",
     ]
     result = json.loads((tmp_path / "r.json").read_text())
     assert result["verdict"] == "diverges"

@@ -29,6 +29,20 @@ class SendsBeforeItCommits(Node):
             return self.append_entries(peer) | {"leader_commit": before}
 
 
+class AnswersEachReplyTwice(Node):
+    def receive(self, message):
+        sent = super().receive(message)
+        return [self.append_entries(message["from"])] * 2 if (self.role, message["kind"]) == ("leader", "append_reply") else sent
+
+
+class NeedsAllCopies(Node):
+    """Safe, but stuck while one node is down."""
+
+    def count_copies(self):
+        if all(index == len(self.log) for index in self.match_index.values()):
+            super().count_copies()
+
+
 class CommitsAtTheNextTick(Node):
     later = 0
 
@@ -97,6 +111,7 @@ class BeginsWithAnEmptyCommand(Node):
 CORRECT = (
     ForgetsMatchIndex,
     SendsBeforeItCommits,
+    AnswersEachReplyTwice,
     CommitsAtTheNextTick,
     DeletesTheConflictWhenItRefuses,
     BeginsHeartbeatsAtZero,

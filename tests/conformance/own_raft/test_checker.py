@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from conformance.own_raft import Cluster
 from conformance.own_raft.runs import runs_of
+from conformance.progress import Stuck, World
+from conformance.runs import UNDECIDED
 from conformance.violation import RefinementViolation
 from model_check.behaviour.run import Run
 from tests.conformance.own_raft.changed_rafts import (
@@ -14,6 +17,7 @@ from tests.conformance.own_raft.changed_rafts import (
     RARE,
     AcknowledgesLess,
     DeletesTheConflictWhenItRefuses,
+    NeedsAllCopies,
     SendsBeforeItCommits,
     reference,
 )
@@ -51,6 +55,18 @@ def test_a_mistake_that_chance_rarely_shows_is_found_in_a_situation(variant: typ
     assert [correct.situation(number, seed, 5).failure for seed in range(4)] == [None] * 4
     errors = [failure.error for seed in range(4) if (failure := wrong.situation(number, seed, 5).failure) is not None]
     assert any(isinstance(error, RefinementViolation) and error.reason is not None and error.reason.rule.startswith(rule) for error in errors)
+
+
+def test_a_bare_majority_must_commit() -> None:
+    assert Cluster(3, make_node=reference(NeedsAllCopies)).recover(World())
+    with pytest.raises(Stuck, match="n1 and n2 were up and could talk"):
+        Cluster(3, make_node=reference(NeedsAllCopies)).recover(World(down=(3,)))
+
+
+def test_too_many_messages_leave_progress_undecided(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("conformance.own_raft.cluster._MOST_EVENTS", 1)
+    outcome = runs_of(f"{EXAMPLE}:Node").chaos(0, 3, count=10)
+    assert (outcome.failure, outcome.covered[UNDECIDED]) == (None, 1)
 
 
 def test_the_same_seed_gives_the_same_run() -> None:
