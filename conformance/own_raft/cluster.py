@@ -22,6 +22,8 @@ _CATCHING_UP = 4
 """They wait so many more ticks for each entry of the longest log. A leader may repair a log entry by entry."""
 _EAGER, _OFTEN, _SELDOM = 100, 8, 32
 """For so many ticks, clients send a command every 8 ticks; then every 32. They never stop: a new leader commits earlier entries only with a new one."""
+_BUSY, _FULL = 10, 300
+"""A link with so many messages loses repetitions; then it loses all, or its connection breaks. Otherwise nodes that answer each reply could flood a run."""
 _MOST_EVENTS = 30_000
 """After so many events, it stays undecided whether the cluster is stuck."""
 
@@ -143,22 +145,12 @@ class Cluster(cluster.Cluster):
                 self.tick(n)
                 if number % (_OFTEN if number < _EAGER else _SELDOM) == 0:
                     self.propose(n, new + b"command %d at node %d" % (number, n))
-            self._lose_repetitions()
             self.calm(2)
             late = {n: host for n, host in late.items() if not any(command.startswith(new) for command, _ in host.completed)}
             if not late or self.calls - start > _MOST_EVENTS:
                 return not late
         wait = f"for {patience} ticks {node_names(up)} {'was' if len(up) == 1 else 'were'} up and could talk, but n{min(late)} committed no new command"
         raise Stuck(wait, [host.describe() for host in up.values()])
-
-    def _lose_repetitions(self) -> None:
-        """Of equal messages on a link, only the last one arrives. Otherwise their number grows without end if a leader answers each reply."""
-        for link, waiting in self.links.items() if self.connected is None else ():
-            seen = set()
-            for position, message in reversed(list(enumerate(waiting))):
-                if message.data in seen or self.hosts[message.receiver].node is None:
-                    self.lose(*link, position)
-                seen.add(message.data)
 
     def _connect(self, n: int) -> None:
         for peer in self.hosts:
@@ -183,4 +175,9 @@ class Cluster(cluster.Cluster):
     def _leave(self, n: int) -> None:
         """Put the messages of a node's last event on their links."""
         sent, self.hosts[n].sent = self.hosts[n].sent, []
-        self._send([m for m in sent if self.connected is None or self._is_connected(n, m.receiver)])
+        for m in sent:
+            waiting = self.links[n, m.receiver]
+            if len(waiting) >= _FULL:
+                self._change_connection(n, m.receiver, up=False)
+            elif self._is_connected(n, m.receiver) or (self.connected is None and all(other.data != m.data for other in waiting[_BUSY:])):
+                self._send([m])
