@@ -78,7 +78,7 @@ class RefinementChecker(ABC):
         event: events.Event,
         steps: Sequence[Step],
         differences: Sequence[Difference],
-        remark: str = "",
+        note: str = "",
         *,
         changes: list[str],
         reason: Reason | None,
@@ -91,7 +91,7 @@ class RefinementChecker(ABC):
             event: the event. The run is in the state before it.
             steps: the steps that were tried for it.
             differences: what differs after them.
-            remark: what is wrong, where the variables of the spec do not show it.
+            note: what is wrong, where the variables of the spec do not show it.
             changes: what the event changed, a line for each variable.
             reason: what is wrong and which rule forbids it, where that is known.
             node: the node, as the spec names it.
@@ -107,7 +107,7 @@ class RefinementChecker(ABC):
             refusals,
             differences,
             close=[] if steps or refusals else self.search.closest_steps(variables, candidates(), node),
-            remark=remark,
+            note=note,
             words=self.legend(),
             reason=reason,
             place=place_of_change(self.run.protocol.ir, steps, variables[0]) if variables else "",

@@ -54,8 +54,8 @@ _ABOUT: Final[Mapping[str, tuple[str, ...]]] = {
 
 def reason_of(d: RefinementViolation) -> str:
     """Why the implementation diverges."""
-    if d.remark:
-        return name_nodes(d.remark)
+    if d.note:
+        return name_nodes(d.note)
     refusal = decisive_refusal(d)
     if refusal is not None:
         return _sentence(refusal, d.words)
@@ -66,7 +66,7 @@ def reason_of(d: RefinementViolation) -> str:
 
 def decisive_refusal(d: RefinementViolation) -> Refusal | None:
     """The guard that forbids what the implementation did, if there is one."""
-    if d.remark:
+    if d.note:
         return None
     done = {difference.variable for difference in d.differences if difference.implementation != NOT_SENT}
     return next((r for r in (*d.refusals, *d.false_helpers) if done & {*_ABOUT.get(r.step.action, ())} and _sentence(r, d.words)), None)

@@ -86,7 +86,7 @@ class RefinementViolation(Exception):
         refusals: The steps that are missing, each with the guard that forbids it.
         differences: What differs after those steps.
         close: Other steps that change the variables that differ.
-        remark: What is wrong, where the variables of the spec do not show it.
+        note: What is wrong, where the variables of the spec do not show it.
         words: What the values of the spec stand for in the implementation.
         reason: What is wrong and which rule forbids it, where that is known.
         place: Where the spec changes the first variable that differs; empty if no step changes it.
@@ -101,7 +101,7 @@ class RefinementViolation(Exception):
     refusals: list[Refusal] = field(default_factory=list)
     differences: Sequence[Difference] = ()
     close: list[CloseStep] = field(default_factory=list)
-    remark: str = ""
+    note: str = ""
     words: Mapping[str, str] = field(default_factory=dict)
     reason: Reason | None = None
     place: str = ""
@@ -109,7 +109,7 @@ class RefinementViolation(Exception):
     false_helpers: list[Refusal] = field(default_factory=list)
 
     def __str__(self) -> str:
-        return f"event {self.number}, {self.event}: {self.remark or 'no step of the spec matches it'}"
+        return f"event {self.number}, {self.event}: {self.note or 'no step of the spec matches it'}"
 
     def to_json(self) -> dict[str, object]:
         """The violation as text."""
@@ -117,7 +117,7 @@ class RefinementViolation(Exception):
             "number": self.number,
             "event": self.event,
             "since": self.since,
-            "remark": self.remark,
+            "note": self.note,
             "rule": self.reason.rule if self.reason is not None else "",
             "place": self.place,
             "changes": self.changes,

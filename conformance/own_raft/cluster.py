@@ -22,7 +22,7 @@ _CATCHING_UP = 4
 """They wait so many more ticks for each entry of the longest log. A leader may repair a log entry by entry."""
 _EAGER, _OFTEN, _SELDOM = 100, 8, 32
 """For so many ticks, clients send a command every 8 ticks; then every 32. They never stop: a new leader commits earlier entries only with a new one."""
-_BUSY, _FULL = 10, 300
+_BUSY, _FULL = 40, 300
 """A link with so many messages loses repetitions; then it loses all, or its connection breaks. Otherwise nodes that answer each reply could flood a run."""
 _MOST_EVENTS = 30_000
 """After so many events, it stays undecided whether the cluster is stuck."""

@@ -243,7 +243,7 @@ class PaxosChecker(RefinementChecker):
         yield from (Difference(variable, "", other, NOT_SENT) for other in islice(instead, 1))
 
     def violation(
-        self, mark: int, event: events.Event, remark: str = "", differences: Sequence[Difference] = (), stored: Cells = MappingProxyType({}), sent: Sent = ()
+        self, mark: int, event: events.Event, note: str = "", differences: Sequence[Difference] = (), stored: Cells = MappingProxyType({}), sent: Sent = ()
     ) -> RefinementViolation:
         """Describe an event that the spec does not allow. Afterwards the run is in the state before the event."""
         steps = self.undo(mark)
@@ -252,7 +252,7 @@ class PaxosChecker(RefinementChecker):
             event,
             steps,
             differences,
-            remark,
+            note,
             changes=changed_cells(self.run, stored),
             reason=Reason(wrong, "") if wrong else None,
             node=self.translation.acceptor(event.host),

@@ -87,7 +87,7 @@ class Checker(RefinementChecker):
         try:
             self._handlers.get(type(event), self._queue)(tracked, event)
         except UnknownPrefix as error:
-            raise self._violation(tracked, self.run.mark(), event, remark=str(error)) from None
+            raise self._violation(tracked, self.run.mark(), event, note=str(error)) from None
 
     def legend(self) -> Mapping[str, str]:
         """What the values of the spec stand for."""
@@ -145,12 +145,12 @@ class Checker(RefinementChecker):
             s.view, s.unwritten = t.view, ready.entries
             self._compare(t, mark, event, event.messages, batch)
         elif differences := self.comparison.of_messages(mark, event.messages):
-            remark = sent_before_written([m for m in event.messages if _waits(m)])
-            raise self._violation(t, mark, event, differences, remark, batch=t.writing, sent=event.messages)
+            note = sent_before_written([m for m in event.messages if _waits(m)])
+            raise self._violation(t, mark, event, differences, note, batch=t.writing, sent=event.messages)
         self._empty = 0 if _holds_work(ready) else self._empty + 1
         wrong = self.reads.wrong(ready.read_states) if self._empty < ENDLESS else f"n{s.host.id} hands out empty Readys without end"
         if wrong:
-            raise self._violation(t, mark, event, remark=wrong)
+            raise self._violation(t, mark, event, note=wrong)
 
     def _finish_write(self, t: TrackedNode, event: events.FinishWrite) -> None:
         """The last Ready is on disk, and its replies leave."""
@@ -167,7 +167,7 @@ class Checker(RefinementChecker):
         self.comparison.note(s, ready.entries.first_index if ready.entries is not None else None)
         self._compare(t, mark, event, event.messages, batch)
         if wrong := self.comparison.applied(s, ready):
-            raise self._violation(t, mark, event, remark=wrong)
+            raise self._violation(t, mark, event, note=wrong)
         self._queue(t, event)
 
     def _crash(self, t: TrackedNode, event: events.Crash) -> None:
@@ -233,7 +233,7 @@ class Checker(RefinementChecker):
         mark: int,
         event: events.Event,
         differences: Sequence[Difference] = (),
-        remark: str = "",
+        note: str = "",
         *,
         number: int = 0,
         batch: Sequence[NodeEvent] = (),
@@ -242,14 +242,14 @@ class Checker(RefinementChecker):
     ) -> RefinementViolation:
         """Describe an event that the spec does not allow. Afterwards the run is in the state before the event."""
         if self.search.is_brief:
-            return RefinementViolation(self.events, remark=remark)
+            return RefinementViolation(self.events, note=note)
         s, view, reached = t.state, after or t.state.view, self.run.state
         steps = self.undo(mark)
         found = self.describe_violation(
             event,
             steps,
             differences,
-            remark,
+            note,
             changes=self.comparison.changes(s, after, sent),
             reason=explain_differences(differences, self.run, reached, view, s.node, event, batch),
             node=s.node,

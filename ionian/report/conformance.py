@@ -162,7 +162,7 @@ def _print_evidence(out: Console, d: RefinementViolation) -> None:
     """Print the differences, and the guard that forbids them."""
     differences = list(dict.fromkeys(map(str, d.differences)))
     refusal = decisive_refusal(d)
-    if refusal is None and d.reason is None and not d.remark:
+    if refusal is None and d.reason is None and not d.note:
         del differences[:1]  # the reason already shows it
     _section(out, "After the last event:", differences, _DIFFERENCES)
     if refusal is not None:
@@ -170,7 +170,7 @@ def _print_evidence(out: Console, d: RefinementViolation) -> None:
     words = _words(d, [*differences[:_DIFFERENCES], *(_guard(refusal) if refusal else [])])
     if words:
         put(out, f"where {'; '.join(words)}", 2)
-    if refusal is None and not d.remark:
+    if refusal is None and not d.note:
         _print_rule(out, d)
     if differences or refusal is not None or d.place:
         out.print()
@@ -198,7 +198,7 @@ def _print_state(out: Console, failure: Failure, d: RefinementViolation) -> None
     _section(out, "What still differs then:" if d.steps else "What differs:", list(dict.fromkeys(map(str, d.differences))))
     for refusal in (*d.refusals, *d.false_helpers, *(step.refusal for step in d.close if step.refusal is not None)):
         _section(out, f"The spec refuses {refusal.step} at {refusal.place}:", _guard(refusal))
-    if decisive_refusal(d) is None and not d.remark:
+    if decisive_refusal(d) is None and not d.note:
         _print_rule(out, d)
     _section(out, "Steps that the spec allows instead:", [f"{n.step}, which changes {', '.join(n.changes)}" for n in d.close if n.refusal is None])
     out.print()

@@ -199,7 +199,7 @@ def test_a_read_that_waits_for_the_next_write_is_found(monkeypatch):
     monkeypatch.setattr(Leadership, "fill", lambda self, last_slot: None)
     failure = MULTI_PAXOS_RUNS.scenario(vote_unknown_to_the_leader, 3).failure
     assert isinstance(failure.error, Stuck)
-    assert "n3 answered no read" in str(failure.error)
+    assert "n3 accepted a read 1,000 ticks ago" in str(failure.error)
 
 
 def test_a_mistake_is_told_and_shown_again(monkeypatch):

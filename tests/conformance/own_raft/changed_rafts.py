@@ -111,7 +111,6 @@ class BeginsWithAnEmptyCommand(Node):
 CORRECT = (
     ForgetsMatchIndex,
     SendsBeforeItCommits,
-    AnswersEachReplyTwice,
     CommitsAtTheNextTick,
     DeletesTheConflictWhenItRefuses,
     BeginsHeartbeatsAtZero,

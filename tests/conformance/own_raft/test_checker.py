@@ -8,6 +8,7 @@ from conformance.own_raft import Cluster
 from conformance.own_raft.runs import runs_of
 from conformance.progress import Stuck, World
 from conformance.runs import UNDECIDED
+from conformance.situations import pass_time
 from conformance.violation import RefinementViolation
 from model_check.behaviour.run import Run
 from tests.conformance.own_raft.changed_rafts import (
@@ -16,6 +17,7 @@ from tests.conformance.own_raft.changed_rafts import (
     MISTAKES,
     RARE,
     AcknowledgesLess,
+    AnswersEachReplyTwice,
     DeletesTheConflictWhenItRefuses,
     NeedsAllCopies,
     SendsBeforeItCommits,
@@ -61,6 +63,13 @@ def test_a_bare_majority_must_commit() -> None:
     assert Cluster(3, make_node=reference(NeedsAllCopies)).recover(World())
     with pytest.raises(Stuck, match="n1 and n2 were up and could talk"):
         Cluster(3, make_node=reference(NeedsAllCopies)).recover(World(down=(3,)))
+
+
+def test_nodes_that_send_more_and_more_cannot_flood_a_run() -> None:
+    c = Cluster(2, make_node=reference(AnswersEachReplyTwice))
+    pass_time(c, [1, 2], 15)
+    assert 10 < max(map(len, c.links.values())) < 100
+    assert c.recover()
 
 
 def test_too_many_messages_leave_progress_undecided(monkeypatch: pytest.MonkeyPatch) -> None:
