@@ -93,6 +93,3 @@ def join(component: Any, masks: Any, some: Any, every: Any) -> None:
         if component[v] >= 0:
             some[component[v]] |= masks[v]
             every[component[v]] &= masks[v]
-
-
-LOOPS = (components, nearest, conditions, join)

@@ -5,8 +5,8 @@
 1. `layout.py` packs a state into 63-bit words. A set with up to 63 possible members is a bit mask in one word, with up to 504
    in several. Members of larger sets are sorted words at the end of the row, its *tail*. An action that builds such a set anew
    first collects the members elsewhere, because they may depend on the old ones.
-2. `codegen.py` writes the program: a function for each action, the properties, the fingerprint, and the loops of one kind of
-   search, because all kinds would take longer to compile. A guard moves up to the outermost loop that binds what it reads, but
+2. `codegen.py` writes the program: a function for each action, the properties, the fingerprint, and the loops of the
+   search. A guard moves up to the outermost loop that binds what it reads, but
    never above an earlier guard. A guard that may have no value never moves above a set that may be empty, because CPython would
    not evaluate it there. The state is copied at the first effect, so an action that its first guards forbid copies nothing.
    `rewrites.py` turns quantified formulas into equal ones that are faster.

@@ -10,7 +10,7 @@ from model_check.explore.native.expressions import Translator
 from model_check.explore.native.kernel import FULL, POSITION, ROWS, WORDS
 from model_check.explore.native.layout import WORD_BITS, Slot
 from spec.language import ScopeError, ir
-from spec.language.types import BOOL, MapType, SetType
+from spec.language.types import INT, MapType, SetType
 
 BEFORE = Row("S", "o", "n")
 NEXT = Row("C", "c", "m")
@@ -63,9 +63,7 @@ class _ActionTranslator(Translator):
 
     def _emit_nothing(self) -> None:
         """Add a row without words: here, the step would leave the scope."""
-        with self.writer.block(f"if notes[{ROWS}] + 2 >= CO.size:"):
-            self.writer.line(f"notes[{FULL}] = 1")
-            self.writer.line("return")
+        self.writer.when(f"notes[{ROWS}] + 2 >= CO.size", f"notes[{FULL}] = 1", "return")
         self.writer.line(f"CM[notes[{ROWS}]] = {self._origin()}")
         self.writer.line(f"CO[notes[{ROWS}] + 1] = notes[{WORDS}]")
         self.writer.line(f"notes[{ROWS}] += 1")
@@ -90,31 +88,14 @@ class _ActionTranslator(Translator):
 
     def _count(self, act: ir.Action) -> None:
         """Count the argument tuples that are tried: the product of the domains' sizes."""
-        factor, sets = 1, []
-        for binder in act.parameters:
-            match binder.domain:
-                case ir.SortDomain(type=type_):
-                    factor *= self.layout.size(type_)
-                case ir.QuorumDomain(sort=sort):
-                    factor *= len(self.quorum_masks(sort))
-                case ir.SubsetDomain(sort=sort):
-                    factor *= 1 << self.layout.size(sort)
-                case ir.SetDomain():
-                    sets.append(binder)
-        if any(isinstance(x, ir.Name) for binder in sets for x in ir.walk(binder.domain)):
+        domains = tuple(b.domain for b in act.parameters)
+        if any(isinstance(x, ir.Name) for x in ir.walk_all(domains)):
             # A set depends on an earlier parameter, so tuples are counted one by one.
-            self.over(act.parameters, lambda: self.writer.line(f"EV[{self.number}] += 1"))
+            with self.over(act.parameters):
+                self.writer.line(f"EV[{self.number}] += 1")
             return
-        names = []
-        for binder in sets:
-            name = self.writer.fresh("size")
-            self.writer.line(f"{name} = 0")
-            head, prepare = self.loop_head(binder)
-            with self.writer.loop(head):
-                prepare()
-                self.writer.line(f"{name} += 1")
-            names.append(name)
-        self.writer.line(f"EV[{self.number}] += {' * '.join([str(factor), *names])}")
+        sizes = [self.value(ir.Size(type=INT, of=d.set)) if isinstance(d, ir.SetDomain) else str(self.range_of(d)) for d in domains]
+        self.writer.line(f"EV[{self.number}] += {' * '.join(sizes) or 1}")
 
     def _level(self, act: ir.Action, guards: list[list[ir.Statement]], effects: list[ir.Statement], level: int) -> None:
         self.arguments = dict(self.names)
@@ -123,9 +104,7 @@ class _ActionTranslator(Translator):
             self._run(effects)
             self._emit()
             return
-        head, prepare = self.loop_head(act.parameters[level])
-        with self.writer.block(head):
-            prepare()
+        with self.each(act.parameters[level], self.writer.block):
             self._level(act, guards, effects, level + 1)
 
     def _copy(self) -> None:
@@ -136,9 +115,7 @@ class _ActionTranslator(Translator):
         fixed = self.layout.fixed_words
         self.writer.line(f"k = notes[{ROWS}]")
         self.writer.line(f"c = notes[{WORDS}]")
-        with self.writer.block(f"if k + 2 >= CO.size or c + {fixed + SLACK} + n >= C.size:"):
-            self.writer.line(f"notes[{FULL}] = 1")
-            self.writer.line("return")
+        self.writer.when(f"k + 2 >= CO.size or c + {fixed + SLACK} + n >= C.size", f"notes[{FULL}] = 1", "return")
         with self.writer.block(f"for j in range({fixed} + n):"):
             self.writer.line("C[c + j] = S[o + j]")
         self.writer.line("m = n")
@@ -175,9 +152,6 @@ class _ActionTranslator(Translator):
     def _If(self, s: ir.If) -> None:
         condition = self.value(s.condition)
         if not self.copied and _writes(s):
-            name = self.writer.fresh("b")
-            self.writer.line(f"{name} = {condition}")
-            condition = name
             self._copy()
         with self.writer.block(f"if {condition}:"):
             self._run(s.then)
@@ -188,9 +162,7 @@ class _ActionTranslator(Translator):
     def _ForEach(self, s: ir.ForEach) -> None:
         if _writes(s):
             self._copy()
-        head, prepare = self.loop_head(s.binder)
-        with self.writer.loop(head):
-            prepare()
+        with self.over((s.binder,)):
             self._run(s.body)
 
     def _Perform(self, s: ir.Perform) -> None:
@@ -211,12 +183,6 @@ class _ActionTranslator(Translator):
             self._copy()
             self._put(slot, keys, value)
 
-    def _named(self, value: ir.Expr) -> str:
-        """Assign a value to a local before the row is changed; returns the local's name."""
-        name = self.writer.fresh()
-        self.writer.line(f"{name} = {self.code(value)}")
-        return name
-
     def _put(self, slot: Slot, keys: list[str], value: str) -> None:
         if slot.variable.name in self.writer.ignored:
             return
@@ -227,25 +193,14 @@ class _ActionTranslator(Translator):
     def _store_map(self, slot: Slot, s: ir.Store) -> None:
         assert isinstance(s.value, ir.MapComprehension)
         self._copy()
-        comprehension = s.value
-
-        def put(value: str) -> None:
-            self._put(slot, [self.names[b.name] for b in comprehension.binders], value)
-
-        if not any(isinstance(x, ir.Read) and x.variable == s.variable for x in ir.walk(s.value)):
-            self.over(comprehension.binders, lambda: put(self._named(comprehension.value)))
-            return
         # The new entries may depend on the old ones, so first note them all.
-        count = self.writer.fresh("count")
-        self.writer.line(f"{count} = 0")
-        self.over(comprehension.binders, lambda: self._keep(count, self.code(comprehension.value)))
-        self.writer.line(f"{count} = 0")
-
-        def next_entry() -> None:
-            put(f"C[C.size - 1 - {count}]")
-            self.writer.line(f"{count} += 1")
-
-        self.over(comprehension.binders, next_entry)
+        entries, binders = self.writer.local(f"np.empty({slot.count}, np.int64)", "entries"), s.value.binders
+        with self.over(binders):
+            keys = [self.names[b.name] for b in binders]
+            self.writer.line(f"{entries}[{self.index(keys, slot.variable.keys)}] = {self.code(s.value.value)}")
+        with self.over(binders):
+            keys = [self.names[b.name] for b in binders]
+            self._put(slot, keys, f"{entries}[{self.index(keys, slot.variable.keys)}]")
 
     # --- sets that need more than one word
 
@@ -255,9 +210,8 @@ class _ActionTranslator(Translator):
         operator, members = "", s.value
         if isinstance(members, ir.SetOperation) and members.operator != "&" and isinstance(members.left, ir.Read) and members.left.variable == s.variable:
             operator, members = members.operator, members.right
-        count = self.writer.fresh("count")
-        self.writer.line(f"{count} = 0")
-        self._collect(members, lambda member: self._note(slot, count, member))
+        count = self.writer.local("0", "count")
+        self._collect(members, lambda member: self._keep(count, self._place_in(slot, member)))
         if s.variable in self.writer.ignored:
             return
         if not operator:
@@ -265,15 +219,9 @@ class _ActionTranslator(Translator):
         with self.writer.block(f"for j in range({count}):"):
             self._change(slot, "C[C.size - 1 - j]", adds=operator != "-")
 
-    def _note(self, slot: Slot, count: str, member: str) -> None:
-        """Keep a member of a large set."""
-        self._keep(count, self._place_in(slot, member))
-
     def _keep(self, count: str, word: str) -> None:
         """Keep a word at the far end of the successors' array, if that array and the row have room for it."""
-        with self.writer.block(f"if c + {self.layout.fixed_words + SLACK + 2} + m + 2 * {count} >= C.size:"):
-            self.writer.line(f"notes[{FULL}] = 1")
-            self.writer.line("return")
+        self.writer.when(f"c + {self.layout.fixed_words + SLACK + 2} + m + 2 * {count} >= C.size", f"notes[{FULL}] = 1", "return")
         self.writer.line(f"C[C.size - 1 - {count}] = {word}")
         self.writer.line(f"{count} += 1")
 
@@ -284,7 +232,8 @@ class _ActionTranslator(Translator):
                 for element in elements:
                     each(self.atom(element))
             case ir.SetComprehension(binders=binders, element=element):
-                self.over(binders, lambda: each(self.atom(element)))
+                with self.over(binders):
+                    each(self.atom(element))
             case ir.SetOperation(operator="|", left=left, right=right):
                 self._collect(left, each)
                 self._collect(right, each)
@@ -297,7 +246,8 @@ class _ActionTranslator(Translator):
                     self._collect(otherwise, each)
             case ir.Read(type=SetType(of=of)):
                 binder = ir.Binder(name=self.writer.fresh("member"), type=of, domain=ir.SetDomain(set=members))
-                self.over((binder,), lambda: each(self.names[binder.name]))
+                with self.over((binder,)):
+                    each(self.names[binder.name])
             case _:
                 raise ScopeError(
                     f"{members.place}: a set with too many possible members for a word is made in a way that the native engine does not have; "
@@ -306,13 +256,8 @@ class _ActionTranslator(Translator):
 
     def _where(self, member: str, others: ir.Expr, among: bool, each: Callable[[str], None]) -> None:
         """Visit a member if it is in another set (`among`), or if it is not."""
-        assert isinstance(others.type, SetType)
-        name = self.writer.fresh("member")
-        self.writer.line(f"{name} = {member}")
-        self.names[name] = name
-        test = ir.Member(type=BOOL, element=ir.Name(type=others.type.of, name=name), set=others)
-        with self.writer.block(f"if {'' if among else 'not '}{self.value(test)}:"):
-            each(name)
+        with self.writer.block(f"if {'' if among else 'not '}{self.contains(others, member)}:"):
+            each(member)
 
     def _clear(self, slot: Slot) -> None:
         if slot.form == "tail":
@@ -323,16 +268,14 @@ class _ActionTranslator(Translator):
 
     def _place_in(self, slot: Slot, member: str) -> str:
         """The code for a member of a large set: a word of the tail, or the number of a bit."""
-        assert isinstance(slot.variable.type, SetType)
-        return self.tagged(slot, member) if slot.form == "tail" else self.rank(slot.variable.type.of, member)
+        return self.tagged(slot, member) if slot.form == "tail" else self.rank(slot.member, member)
 
     def _change(self, slot: Slot, place: str, adds: bool) -> None:
         """Add a member to a large set, or remove it."""
         if slot.form == "tail":
             self.writer.line(f"m, th = tail_{'insert' if adds else 'remove'}(C, c + {self.layout.fixed_words}, m, {place}, th)")
         else:
-            bit = self.writer.fresh("bit")
-            self.writer.line(f"{bit} = {place}")
+            bit = self.writer.local(place, "bit")
             self.writer.line(f"C[c + {slot.word} + {bit} // {WORD_BITS}] {'|= ' if adds else '&= ~'}(1 << ({bit} % {WORD_BITS}))")
 
     # --- adding and removing one member
@@ -346,8 +289,7 @@ class _ActionTranslator(Translator):
         if slot.form != "fields":
             self._change(slot, self._place_in(slot, element), adds)
             return
-        rank = self.writer.fresh()
-        self.writer.line(f"{rank} = {self.rank(s.element.type, element)}")
+        rank = self.writer.local(self.rank(s.element.type, element))
         word, shift = self.place_of(keys, slot)
         self.writer.line(f"C[c + {word}] {'|= ' if adds else '&= ~'}(1 << ({shift} + {rank}))")
 

@@ -10,13 +10,14 @@ from collections.abc import Mapping
 from typing import Any
 
 from model_check.explore.native.actions import define
-from model_check.explore.native.emitter import Row, Writer
+from model_check.explore.native.emitter import Row, Writer, bits
 from model_check.explore.native.expressions import Translator
 from model_check.explore.native.kernel import NOTES
 from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS, Layout, Slot
 from model_check.explore.reduction.abstract_run import Free, values
 from model_check.explore.reduction.dead_messages import ANSWERED, DEAD, LIVE, Receipt
-from spec.language.types import RecordType, SetType, Type
+from spec.language import ir
+from spec.language.types import RecordType, Type
 
 Receipts = Mapping[str, tuple[Receipt, ...]]
 
@@ -27,7 +28,7 @@ def tables(layout: Layout, receipts: Receipts) -> list[int]:
     found: list[int] = []
     for receipt in (r for group in receipts.values() for r in group):
         for variable, message in receipt.answers:
-            found += [names.index(variable), _code(layout, _member(layout.slots[variable]), message)]
+            found += [names.index(variable), _code(layout, layout.slots[variable].member, message)]
         found += receipt.table
     return found
 
@@ -42,15 +43,12 @@ def _code(layout: Layout, type_: Type, value: Any) -> int:
 def write_forgetting(writer: Writer, receipts: Receipts) -> None:
     """Write `forget(C, c, m, th, notes)`: it removes dead messages from a row, and returns the tail's new length and hash."""
     offset = NOTES
-    parts: list[tuple[str, list[tuple[Receipt, int]]]] = []
     for variable, group in receipts.items():
-        placed = []
+        define(writer, f"gone_{variable}(x, S, o, n, notes)")
         for receipt in group:
-            placed.append((receipt, offset))
+            _Gone(writer, variable, receipts).write(receipt, offset)
             offset += 2 * len(receipt.answers) + len(receipt.table)
-        parts.append((variable, placed))
-    for variable, placed in reversed(parts):
-        _Gone(writer, variable, receipts).write(placed)
+        writer.line("return True")
     define(writer, "forget(C, c, m, th, notes)")
     for variable in receipts:
         _take_out(writer, writer.layout.slots[variable])
@@ -58,31 +56,24 @@ def write_forgetting(writer: Writer, receipts: Receipts) -> None:
 
 
 class _Gone:
-    """Writes `gone_VARIABLE(x, S, o, n, notes)`: whether the message with code x is dead."""
+    """Writes the body of `gone_VARIABLE(x, S, o, n, notes)`: whether the message with code x is dead."""
 
     def __init__(self, writer: Writer, variable: str, receipts: Receipts) -> None:
         self.writer, self.layout, self.variable, self.receipts = writer, writer.layout, variable, receipts
         self.translator = Translator(writer, Row("S", "o", "n"))
 
-    def write(self, placed: list[tuple[Receipt, int]]) -> None:
-        """Write the function. A message is dead if it is dead for all receivers."""
-        define(self.writer, f"gone_{self.variable}(x, S, o, n, notes)")
-        for receipt, offset in placed:
-            self._level(receipt, offset, 0)
-        self.writer.line("return True")
-
-    def _level(self, receipt: Receipt, offset: int, level: int) -> None:
+    def write(self, receipt: Receipt, offset: int, level: int = 0) -> None:
+        """Write the test for one receipt. A message is dead if it is dead for all receivers."""
         if level < len(receipt.parameters):
             size = len(values(self.layout.protocol, receipt.parameters[level].type))
             with self.writer.block(f"for q{level} in range({size}):"):
-                self._level(receipt, offset, level + 1)
+                self.write(receipt, offset, level + 1)
             return
         index = "0"
         for part, size in zip(self._parts(receipt), receipt.axes, strict=True):
             index = f"({index}) * {size} + {part}" if index != "0" else part
         self.writer.line(f"fate = notes[{offset + 2 * len(receipt.answers)} + {index}]")
-        with self.writer.block(f"if fate == {LIVE}:"):
-            self.writer.line("return False")
+        self.writer.when(f"fate == {LIVE}", "return False")
         if receipt.answers:
             with self.writer.block(f"if fate != {DEAD}:"):
                 self._answered(receipt, offset)
@@ -95,37 +86,25 @@ class _Gone:
             slot = self.layout.slots[variable]
             with self.writer.block(f"if notes[a] == {names.index(variable)}:"):
                 self.writer.line("y = notes[a + 1]")
-                missing = f"not {self._holds(slot)}"
+                missing = f"not {self.translator.contains(ir.Read(type=slot.variable.type, variable=variable), 'y')}"
                 if variable in self.receipts:
                     missing += f" and not gone_{variable}(y, S, o, n, notes)"
-                with self.writer.block(f"if {missing}:"):
-                    self.writer.line("return False")
-
-    def _holds(self, slot: Slot) -> str:
-        of = _member(slot)
-        if slot.form == "tail":
-            return f"tail_has(S, o + {self.layout.fixed_words}, n, {self.translator.tagged(slot, 'y')})"
-        self.writer.line(f"r = {self.translator.rank(of, 'y')}")
-        if slot.form == "bits":
-            return f"(S[o + {slot.word} + r // {WORD_BITS}] >> (r % {WORD_BITS})) & 1 != 0"
-        return f"(S[o + {slot.word}] >> ({slot.shift} + r)) & 1 != 0"
+                self.writer.when(missing, "return False")
 
     def _parts(self, receipt: Receipt) -> list[str]:
         """The digits of the place in the table."""
         found = [self._named(p, receipt) for p in (*receipt.parameters, *receipt.fields)]
         for variable, keys in receipt.cells:
-            slot = self.layout.slots[variable]
-            word, shift = self.translator.place_of([self._named(k, receipt) for k in keys], slot)
-            found.append(f"((S[o + {word}] >> {shift}) & {(1 << slot.width) - 1})")
+            found.append(self.translator.entry(self.translator.now, self.layout.slots[variable], [self._named(k, receipt) for k in keys]))
         return found
 
     def _named(self, free: Free, receipt: Receipt) -> str:
         if free in receipt.parameters:
             return f"q{receipt.parameters.index(free)}"
-        record = _member(self.layout.slots[self.variable])
+        record = self.layout.slots[self.variable].member
         assert isinstance(record, RecordType)
         shift, type_ = self.layout.field_shift(record, free.key[1])
-        return f"((x >> {shift}) & {(1 << self.layout.width(type_)) - 1})"
+        return bits("x", shift, self.layout.width(type_))
 
 
 def _take_out(writer: Writer, slot: Slot) -> None:
@@ -152,10 +131,5 @@ def _take_out(writer: Writer, slot: Slot) -> None:
             writer.line("r = lowest_bit(w)")
             writer.line("w &= w - 1")
             rank = f"(r + {word * WORD_BITS})" if word else "r"
-            with writer.block(f"if {gone}({translator.unrank(_member(slot), rank)}, C, c, m, notes):"):
+            with writer.block(f"if {gone}({translator.unrank(slot.member, rank)}, C, c, m, notes):"):
                 writer.line(f"C[c + {slot.word + word}] &= ~(1 << (r + {shift}))")
-
-
-def _member(slot: Slot) -> Type:
-    assert isinstance(slot.variable.type, SetType)
-    return slot.variable.type.of

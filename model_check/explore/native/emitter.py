@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from model_check.explore.native.layout import Layout
 from spec.language import ir
@@ -20,18 +20,6 @@ class Row:
     tail: str
 
 
-@dataclass
-class Site:
-    """Numbers the places of expressions that may have no value, from 1."""
-
-    places: list[ir.Place] = field(default_factory=list)
-
-    def number(self, place: ir.Place) -> int:
-        """The number of a place."""
-        self.places.append(place)
-        return len(self.places)
-
-
 class Writer:
     """Lines of generated code with their indentation, fresh names and constant tables."""
 
@@ -41,7 +29,8 @@ class Writer:
         """The variables that actions leave as they are. Their new values are still computed: this may leave the scope."""
         self.lines: list[str] = []
         self.tables: dict[str, list[int]] = {}
-        self.sites = Site()
+        self.places: list[ir.Place] = []
+        """The places of expressions that may have no value."""
         self.depth = 1
         self._fresh = 0
         self.loops = 0
@@ -83,6 +72,23 @@ class Writer:
             self.line("leaves = True")
         self.line("break" if self.loops else "continue")
 
+    def when(self, condition: str, *lines: str) -> None:
+        """Lines that run if a condition is true."""
+        with self.block(f"if {condition}:"):
+            for line in lines:
+                self.line(line)
+
+    def local(self, source: str, stem: str = "t") -> str:
+        """Assign a value to a new local; returns its name."""
+        name = self.fresh(stem)
+        self.line(f"{name} = {source}")
+        return name
+
+    def number(self, place: ir.Place) -> int:
+        """Add a place to `places`; returns its number, from 1."""
+        self.places.append(place)
+        return len(self.places)
+
     def fresh(self, stem: str = "t") -> str:
         """A new name."""
         self._fresh += 1
@@ -92,6 +98,12 @@ class Writer:
         """Define a constant array of the program. Tables with equal names have equal values."""
         self.tables.setdefault(name, values)
         return name
+
+
+def bits(source: str, shift: int | str, width: int) -> str:
+    """Source of a bit field within a word."""
+    shifted = source if shift == 0 else f"({source} >> {shift})"
+    return f"({shifted} & {(1 << width) - 1})"
 
 
 def identifier(type_: Type) -> str:

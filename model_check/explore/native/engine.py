@@ -7,13 +7,11 @@ import sys
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from types import ModuleType
 from typing import Any
 
 import numpy as np
 import numpy.typing as npt
 
-from model_check.behaviour.evaluation import abstraction
 from model_check.behaviour.fairness import Fairness
 from model_check.behaviour.progress import doing
 from model_check.explore import interpreter, memory
@@ -22,7 +20,6 @@ from model_check.explore.native import kernel
 from model_check.explore.native.codegen import Program
 from model_check.explore.native.compiler import Compiled
 from model_check.explore.native.layout import Layout
-from model_check.explore.reduction.messages import MessageReduction
 from spec.language import IonianError, Protocol, ScopeError, State
 
 Words = npt.NDArray[np.int64]
@@ -36,16 +33,18 @@ PIECE = 1 << 20
 
 
 class Engine:
-    """A protocol, compiled with the loops of one kind of search (`loops`).
+    """A protocol with its compiled program.
 
     Raises ScopeError if the scope does not fit the layout.
     """
 
-    def __init__(self, protocol: Protocol, options: Options, loops: ModuleType, fairness: Fairness | None = None) -> None:
+    wide = False
+    """Whether fingerprints have 96 bits."""
+
+    def __init__(self, protocol: Protocol, options: Options, fairness: Fairness | None = None) -> None:
         self.protocol, self.options = protocol, options
         self.layout = Layout(protocol)
-        self.reduction = MessageReduction(protocol, options)
-        self.program = program_of(self.layout, options, loops, fairness)
+        self.program = Program(self.layout, options, self.wide, fairness)
         self.code = Compiled(self.program.source)
         self.actions = [a.name for a in protocol.ir.actions]
         self.masks = (*self._masks(), *self.program.fates)
@@ -234,11 +233,6 @@ class Batch:
         for name, old in vars(self).items():
             setattr(self, name, doubled(old))
 
-    @property
-    def nbytes(self) -> int:
-        """Bytes held."""
-        return sum(a.nbytes for a in vars(self).values())
-
 
 def doubled(array: npt.NDArray[Any]) -> npt.NDArray[Any]:
     """An array with the same contents and twice the room."""
@@ -247,16 +241,7 @@ def doubled(array: npt.NDArray[Any]) -> npt.NDArray[Any]:
 
 def source(protocol: Protocol, symmetry: bool = False, eager: bool = False) -> str:
     """The generated program of a search, as `--print-code` shows it."""
-    return program_of(Layout(protocol), Options(symmetry=symmetry, eager=eager), kernel).source
-
-
-def program_of(layout: Layout, options: Options, loops: ModuleType, fairness: Fairness | None = None) -> Program:
-    """The program of a protocol for some options and one kind of search."""
-    mapping = None
-    if options.refinement is not None:
-        abstract, refinement = abstraction(layout.protocol, options.refinement)
-        mapping = Layout(abstract), refinement
-    return Program(layout, options.symmetry, mapping, bool(options.constraints), loops, MessageReduction(layout.protocol, options), fairness)
+    return Program(Layout(protocol), Options(symmetry=symmetry, eager=eager)).source
 
 
 def _pages(size: int) -> mmap.mmap:

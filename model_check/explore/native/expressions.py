@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
 
-from model_check.explore.native.emitter import Row, identifier
-from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS, Slot
+from model_check.explore.native.emitter import bits, identifier
+from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS
 from model_check.explore.native.rewrites import ByField, by_field, negation
 from model_check.explore.native.values import Values
 from spec.language import ir
 from spec.language.types import BOOL, BoolType, RecordType, SetType, Type
+
+_Loop = Callable[[str], AbstractContextManager[None]]
+"""Opens a loop with a head: `Writer.loop` within an action's body, `Writer.block` for its parameters."""
 
 
 class Translator(Values):
@@ -26,22 +30,16 @@ class Translator(Values):
     def _SetComprehension(self, e: ir.SetComprehension) -> str:
         assert isinstance(e.type, SetType)
         self.layout.width(e.type)
-        name = self.writer.fresh("set")
-        self.writer.line(f"{name} = 0")
-        of = e.type.of
-
-        def body() -> None:
-            element = self.code(e.element) if e.element.type == BOOL else self.atom(e.element)
-            self.writer.line(f"{name} |= 1 << {self.rank(of, element)}")
-
-        self.over(e.binders, body)
+        name = self.writer.local("0", "set")
+        with self.over(e.binders):
+            self.writer.line(f"{name} |= 1 << {self.rank(e.type.of, self._named(e.element))}")
         return name
 
     def _MapComprehension(self, e: ir.MapComprehension) -> str:
-        name = self.writer.fresh("map")
-        self.writer.line(f"{name} = 0")
+        name = self.writer.local("0", "map")
         # The binders go through the keys in order, and the first entry stands highest.
-        self.over(e.binders, lambda: self.writer.line(f"{name} = {name} << {self.layout.width(e.value.type)} | {self.code(e.value)}"))
+        with self.over(e.binders):
+            self.writer.line(f"{name} = {name} << {self.layout.width(e.value.type)} | {self.code(e.value)}")
         return name
 
     # --- quantifiers
@@ -51,27 +49,16 @@ class Translator(Values):
             # As "not any not": so there is only one form to translate and to make fast.
             negated = ir.Quantifier(type=BOOL, operator="any", binders=e.binders, body=negation(e.body), place=e.place)
             return f"(not {self._Quantifier(negated)})"
-        binders, tests = e.binders[:-1], None
-        if isinstance(e.binders[-1].domain, ir.SetDomain):
-            tests = by_field(e.binders[-1], e.body)
-        if tests is not None and not binders and self._in_masks(tests.binder):
+        if len(e.binders) == 1 and self._in_masks(e.binders[0].domain) and (tests := by_field(e.binders[0], e.body)):
             return self._any_by_field(tests)
-        name = self.writer.fresh("b")
-        self.writer.line(f"{name} = False")
-
-        def body() -> None:
-            with self.writer.block(f"if {self.value(e.body)}:"):
-                self.writer.line(f"{name} = True")
-                self.writer.line("break")
-
-        self.over(e.binders, body, name)
+        name = self.writer.local("False", "b")
+        with self.over(e.binders, name):
+            self.writer.when(self.value(e.body), f"{name} = True", "break")
         return name
 
-    def _in_masks(self, binder: ir.Binder) -> bool:
-        """Whether a binder ranges over a set variable that is stored as bit masks."""
-        assert isinstance(binder.domain, ir.SetDomain)
-        members = binder.domain.set
-        return isinstance(members, ir.Read) and self.layout.slots[members.variable].form in ("fields", "bits")
+    def _in_masks(self, domain: ir.Domain) -> bool:
+        """Whether a domain is a set variable that is stored as bit masks."""
+        return isinstance(domain, ir.SetDomain) and isinstance(domain.set, ir.Read) and self.layout.slots[domain.set.variable].form != "tail"
 
     def _any_by_field(self, tests: ByField) -> str:
         """`any` over a set of records, some of whose fields are given: masks select the members with these fields."""
@@ -81,10 +68,8 @@ class Translator(Values):
         words = slot.words if slot.form == "bits" else 1
         picks = []
         for name, wanted in tests.given:
-            field_type = binder.type.field_type(name)
-            assert field_type is not None
-            rank = self.writer.fresh()
-            self.writer.line(f"{rank} = {self.rank(field_type, self.atom(wanted) if wanted.type != BOOL else self.code(wanted))}")
+            _, field_type = self.layout.field_shift(binder.type, name)
+            rank = self.writer.local(self.rank(field_type, self._named(wanted)))
             picks.append((self._field_masks(binder.type, name, words), rank))
         masks = []
         for word in range(words):
@@ -96,8 +81,7 @@ class Translator(Values):
 
     def _any_of_masks(self, binder: ir.Binder, masks: list[str], rest: tuple[ir.Expr, ...]) -> str:
         """Whether a member in the masks passes the remaining tests."""
-        found = self.writer.fresh("b")
-        self.writer.line(f"{found} = False")
+        found = self.writer.local("False", "b")
         local = self.writer.fresh(f"{binder.name}_")
         self.names[binder.name] = local
         for word, source in enumerate(masks):
@@ -106,12 +90,10 @@ class Translator(Values):
             with self.writer.loop(f"while {mask} != 0:"):
                 self._next_member(binder.type, local, mask, word * WORD_BITS)
                 test = ir.Junction(type=BOOL, operator="and", operands=rest) if len(rest) > 1 else rest[0]
-                with self.writer.block(f"if {self.value(test)}:"):
-                    self.writer.line(f"{found} = True")
-                    self.writer.line("break")
+                self.writer.when(self.value(test), f"{found} = True", "break")
         return found
 
-    def _next_member(self, of: Type, local: str, mask: str, offset: int) -> None:
+    def _next_member(self, of: Type, local: str, mask: str, offset: int | str) -> None:
         """Remove the lowest member from a mask, and assign it to a local."""
         self.writer.line(f"{local} = lowest_bit({mask}){f' + {offset}' if offset else ''}")
         self.writer.line(f"{mask} &= {mask} - 1")
@@ -122,7 +104,6 @@ class Translator(Values):
         """The table whose row r holds the masks of all records with rank r in a field."""
         shift, field_type = self.layout.field_shift(type_, field)
         count, members = self.layout.values(field_type), self.layout.values(type_)
-        assert count is not None and members is not None
         name = f"WITH_{identifier(type_)}_{field}"
         if name not in self.writer.tables:
             rows = [0] * (count * words)
@@ -133,117 +114,93 @@ class Translator(Values):
         return name
 
     def _First(self, e: ir.First) -> str:
-        name = self.writer.fresh("first")
-        self.writer.line(f"{name} = 0")
-
-        def body() -> None:
+        name = self.writer.local("0", "first")
+        with self.over((e.binder,)):
             self.writer.line(f"{name} = 1 + {self.names[e.binder.name]}")
             self.writer.line("break")
-
-        self.over((e.binder,), body, name + " != 0")
         return name
 
     def _Total(self, e: ir.Total) -> str:
-        name = self.writer.fresh("total")
-        self.writer.line(f"{name} = 0")
-        self.over(e.binders, lambda: self.writer.line(f"{name} += {self.value(e.body)}"))
+        name = self.writer.local("0", "total")
+        with self.over(e.binders):
+            self.writer.line(f"{name} += {self.value(e.body)}")
         return name
 
     def _ExtremumOver(self, e: ir.ExtremumOver) -> str:
-        name, there = self.writer.fresh("best"), self.writer.fresh("b")
-        self.writer.line(f"{there} = False")
-        self.writer.line(f"{name} = 0")
-
-        def body() -> None:
+        name, there = self.writer.local("0", "best"), self.writer.local("False", "b")
+        with self.over(e.binders):
             found = self.atom(e.body)
             self.writer.line(f"{name} = {e.operator}({name}, {found}) if {there} else {found}")
             self.writer.line(f"{there} = True")
-
-        self.over(e.binders, body)
         self._undefined_if(f"not {there}", e.place, "pass")
         return name
 
-    def over(self, binders: tuple[ir.Binder, ...], body: Callable[[], None], stop: str = "") -> None:
-        """Write loops over binders around a body. The outer loops end as soon as `stop` is true."""
-        (binder, *rest) = binders
-        head, prepare = self.loop_head(binder)
-        with self.writer.loop(head):
-            prepare()
-            for test in binder.filters:
-                with self.writer.block(f"if not {self.value(test)}:"):
-                    self.writer.line("continue")
-            if rest:
-                self.over(tuple(rest), body, stop)
-                if stop:
-                    with self.writer.block(f"if {stop}:"):
-                        self.writer.line("break")
-            else:
-                body()
+    @contextmanager
+    def over(self, binders: tuple[ir.Binder, ...], stop: str = "") -> Iterator[None]:
+        """Write loops over binders around the body. The outer loops end as soon as `stop` is true."""
+        if not binders:
+            yield
+            return
+        with self.each(binders[0], self.writer.loop):
+            for test in binders[0].filters:
+                self.writer.when(f"not {self.value(test)}", "continue")
+            with self.over(binders[1:], stop):
+                yield
+            if stop and binders[1:]:
+                self.writer.when(stop, "break")
 
-    def loop_head(self, binder: ir.Binder) -> tuple[str, Callable[[], None]]:
-        """The head of a loop over a domain, and a function that writes the assignment of the bound name."""
+    @contextmanager
+    def each(self, binder: ir.Binder, loop: _Loop) -> Iterator[None]:
+        """Write a loop over a binder's domain around the body, in which its name is bound."""
         local = self.writer.fresh(f"{binder.name}_")
         self.names[binder.name] = f"({local} != 0)" if isinstance(binder.type, BoolType) else local
-        match binder.domain:
+        if isinstance(binder.domain, ir.SetDomain):
+            yield from self._each_member(local, binder.type, binder.domain.set, loop)
+            return
+        with loop(f"for {local} in range({self.range_of(binder.domain)}):"):
+            if isinstance(binder.domain, ir.QuorumDomain):
+                table = self.writer.table(f"QUORUMS_{binder.domain.sort.name}", self.quorum_masks(binder.domain.sort))
+                self.writer.line(f"{local} = {table}[{local}]")
+            yield
+
+    def range_of(self, domain: ir.Domain) -> int | str:
+        """The number of a domain's elements; for positions, the source of both ends of their range."""
+        match domain:
             case ir.SortDomain(type=type_):
-                return f"for {local} in range({self.layout.size(type_)}):", lambda: None
+                return self.layout.size(type_)
+            case ir.QuorumDomain(sort=sort):
+                return len(self.quorum_masks(sort))
+            case ir.SubsetDomain(sort=sort):
+                return 1 << self.layout.size(sort)
             case ir.IndexDomain(sequence=sequence):
                 source = self.atom(sequence)
-                low, high = self.first_before(source, sequence.type), self.last(source, sequence.type)
-                return f"for {local} in range({low} + 1, {high} + 1):", lambda: None
-            case ir.QuorumDomain(sort=sort):
-                masks = self.quorum_masks(sort)
-                table = self.writer.table(f"QUORUMS_{sort.name}", masks)
-                return self._indexed(local, f"range({len(masks)})", lambda i: f"{table}[{i}]")
-            case ir.SubsetDomain(sort=sort):
-                return f"for {local} in range({1 << self.layout.size(sort)}):", lambda: None
-            case ir.SetDomain(set=members):
-                return self._set_loop(local, members)
+                return f"{self.first_before(source, sequence.type)} + 1, {self.last(source, sequence.type)} + 1"
             case _:
-                raise AssertionError(binder.domain)
+                raise AssertionError(domain)
 
-    def _indexed(self, local: str, over: str, value: Callable[[str], str]) -> tuple[str, Callable[[], None]]:
-        index = self.writer.fresh("i")
-        return f"for {index} in {over}:", lambda: self.writer.line(f"{local} = {value(index)}")
-
-    def _set_loop(self, local: str, members: ir.Expr) -> tuple[str, Callable[[], None]]:
-        assert isinstance(members.type, SetType)
-        of, big = members.type.of, self._big_slot(members)
-        if big is not None and big[0].form == "tail":
-            return self._tail_loop(local, *big)
-        if big is not None:
-            return self._bits_loop(local, of, *big)
-        mask = self.writer.fresh("mask")
-        self.writer.line(f"{mask} = {self.value(members)}")
-
-        return f"while {mask} != 0:", lambda: self._next_member(of, local, mask, 0)
-
-    def _tail_loop(self, local: str, slot: Slot, row: Row) -> tuple[str, Callable[[], None]]:
-        index, fixed = self.writer.fresh("i"), self.layout.fixed_words
-
-        def prepare() -> None:
-            word = f"{row.array}[{row.offset} + {index}]"
-            if len(self.layout.tagged) > 1:
-                with self.writer.block(f"if {word} >> {TAG_SHIFT} != {slot.tag}:"):
-                    self.writer.line("continue")
-            self.writer.line(f"{local} = {word} & {(1 << TAG_SHIFT) - 1}")
-
-        return f"for {index} in range({fixed}, {fixed} + {row.tail}):", prepare
-
-    def _bits_loop(self, local: str, of: Type, slot: Slot, row: Row) -> tuple[str, Callable[[], None]]:
-        word, mask = self.writer.fresh("w"), self.writer.fresh("mask")
-        self.writer.line(f"{word} = 0")
-        self.writer.line(f"{mask} = {row.array}[{row.offset} + {slot.word}]")
-
-        def prepare() -> None:
+    def _each_member(self, local: str, of: Type, members: ir.Expr, loop: _Loop) -> Iterator[None]:
+        """The part of `each` for a set: in one word, in the tail, or in several words."""
+        big = self._big_slot(members)
+        if big is None:
+            mask = self.writer.local(self.value(members), "mask")
+            with loop(f"while {mask} != 0:"):
+                self._next_member(of, local, mask, 0)
+                yield
+            return
+        (slot, row), fixed = big, self.layout.fixed_words
+        if slot.form == "tail":
+            with loop(f"for {local} in range({fixed}, {fixed} + {row.tail}):"):
+                word = f"{row.array}[{row.offset} + {local}]"
+                if len(self.layout.tagged) > 1:
+                    self.writer.when(f"{word} >> {TAG_SHIFT} != {slot.tag}", "continue")
+                self.writer.line(f"{local} = {bits(word, 0, TAG_SHIFT)}")
+                yield
+            return
+        word, mask = self.writer.local("0", "w"), self.writer.local(f"{row.array}[{row.offset} + {slot.word}]", "mask")
+        with loop("while True:"):
             with self.writer.block(f"while {mask} == 0 and {word} < {slot.words - 1}:"):
                 self.writer.line(f"{word} += 1")
                 self.writer.line(f"{mask} = {row.array}[{row.offset} + {slot.word} + {word}]")
-            with self.writer.block(f"if {mask} == 0:"):
-                self.writer.line("break")
-            self.writer.line(f"{local} = lowest_bit({mask}) + {word} * {WORD_BITS}")
-            self.writer.line(f"{mask} &= {mask} - 1")
-            if self.unrank(of, local) != local:
-                self.writer.line(f"{local} = {self.unrank(of, local)}")
-
-        return "while True:", prepare
+            self.writer.when(f"{mask} == 0", "break")
+            self._next_member(of, local, mask, f"{word} * {WORD_BITS}")
+            yield

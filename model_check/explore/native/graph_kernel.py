@@ -10,8 +10,6 @@ from typing import Any
 
 import numpy as np
 
-from model_check.explore.liveness import cycles
-from model_check.explore.native import kernel
 from model_check.explore.native.kernel import (
     FIXED_WORDS,
     FOUND,
@@ -110,10 +108,3 @@ def pair_of(pairs, wanted):
 def mark(row, tail, result):
     """Write the fingerprint of a state to `result[0]`."""
     result[0] = print_of(row, 0, tail, tail_hash_of(row, FIXED_WORDS, tail))
-
-
-CONSTANTS = kernel.CONSTANTS
-LOOPS = (
-    kernel.move_prints, kernel.same_rows, kernel.forget_dead, kernel.send_first, kernel.generate, kernel.read_ahead, kernel.keep_unknown, kernel.enter,
-    spread, judge, number_states, number_targets, pair_of, mark, *cycles.LOOPS,
-)  # fmt: skip

@@ -1,8 +1,8 @@
 """The loops of breadth-first search, and the functions that all kinds of search share.
 
 The text of these functions is added to the generated functions `successors`, `check_state`, `check_step`, `note_end`, `only_sends`,
-`expandable`, `print_of` and `extra_of`, and compiled with them. `walk_kernel.py` has the loops of random walks. A program has the loops of one kind only,
-because each takes time to compile. `enter` enters the first states. Then each slice of the frontier goes through three phases, each run
+`expandable`, `print_of` and `extra_of`, and compiled with them. `walk_kernel.py` has the loops of random walks.
+`enter` enters the first states. Then each slice of the frontier goes through three phases, each run
 by all workers:
 
 1. `expand`: each worker generates the successors of its part of the slice, and keeps those that are not in the table.
@@ -313,9 +313,3 @@ def note_witnesses(seen, reached, depth):
     for i in range(seen.size):
         if seen[i] != 0 and reached[i] > depth:
             reached[i] = depth
-
-
-# The names above that the loops of all kinds use.
-PLACES = ("WIDE", "ROWS", "WORDS", "POSITION", "UNDEFINED", "FULL", "STEP_BAD", "STEP_PROPERTY", "STATE_BAD", "STATE_PROPERTY", "NEXT_PARENT")
-CONSTANTS = ("FOUND", "FOUND_END", "GENERATED", "ACCEPTED", "READ_AHEAD", "BATCH", "NONE", "MOST_SUCCESSORS")
-LOOPS = (move_prints, same_rows, forget_dead, send_first, generate, examine, read_ahead, keep_unknown, expand, claim, absorb, enter)

@@ -12,7 +12,7 @@ import numpy.typing as npt
 
 from model_check.explore import memory
 from model_check.explore.contract import Options
-from model_check.explore.native import kernel, wide_kernel
+from model_check.explore.native import kernel
 from model_check.explore.native.chunks import FINGERPRINT, Chunk, Fingerprints, Marks, OnDisk, Positions, Spilled
 from model_check.explore.native.explorer import Buffers, Explorer
 from model_check.explore.native.saved import Draft, writing
@@ -43,7 +43,7 @@ class Found:
 class LateExplorer(Explorer):
     """One search, with wide fingerprints. Checking an old state a second time does no harm: it was good before."""
 
-    loops = wide_kernel
+    wide = True
     table: Visited
 
     def __init__(self, protocol: Protocol, options: Options) -> None:

@@ -17,8 +17,9 @@ its variable on top. These words are in ascending order.
 from __future__ import annotations
 
 import itertools
+import math
 from collections.abc import Set as AbstractSet
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, cast
 
 from spec.language import Protocol, ScopeError, Seq, State, Window
@@ -72,6 +73,12 @@ class Slot:
         """Number of words that the slot spans."""
         return -(-self.count // self.per_word) if self.per_word else 1
 
+    @property
+    def member(self) -> Type:
+        """The type of a set variable's members."""
+        assert isinstance(self.variable.type, SetType)
+        return self.variable.type.of
+
 
 @dataclass
 class Layout:
@@ -101,29 +108,27 @@ class Layout:
         """The number of a map's entries."""
         return number_of_keys(type_, self.protocol.context.sizes)
 
+    def parts(self, type_: RecordType | MapType) -> list[tuple[int, Type]]:
+        """The lowest bit and the type of each field of a record, or of each entry of a map. The first one stands highest."""
+        types = [t for _, t in type_.fields] if isinstance(type_, RecordType) else [type_.value] * self.entries(type_)
+        widths = list(map(self.width, types))
+        return [(sum(widths[i + 1 :]), t) for i, t in enumerate(types)]
+
     def greatest(self, type_: Type) -> int:
         """The greatest code of a type."""
         match type_:
-            case SortType() | EnumType() | BoolType():
-                return self.size(type_) - 1
             case OptionType(of=of):
                 return 1 + self.greatest(of)
-            case RecordType(fields=fields):
-                code = 0
-                for _, t in fields:
-                    code = code << self.width(t) | self.greatest(t)
-                return code
-            case MapType(value=of):
-                return sum(self.greatest(of) << i * self.width(of) for i in range(self.entries(type_)))
+            case RecordType() | MapType():
+                return sum(self.greatest(t) << shift for shift, t in self.parts(type_))
             case SetType(of=of):
-                count = self.values(of)
-                if count is None or count > MASK_LIMIT:
+                if not 0 < self.values(of) <= MASK_LIMIT:
                     raise self._too_large(f"a value of type {type_} has too many possible members for a word")
-                return (1 << count) - 1
+                return (1 << self.values(of)) - 1
             case SeqType() | WindowType():
                 return (1 << self.width(type_)) - 1
             case _:
-                raise AssertionError(type_)
+                return self.size(type_) - 1
 
     def width(self, type_: Type) -> int:
         """The number of bits of a code. Raises ScopeError above 63, because a value must fit in a word."""
@@ -142,49 +147,29 @@ class Layout:
             raise self._too_large(f"a value of type {type_} needs {bits} bits, a word has {WORD_BITS}")
         return bits
 
-    def values(self, type_: Type) -> int | None:
-        """The number of values of a type; None if they cannot be ranked, because the type contains a sequence."""
+    def values(self, type_: Type) -> int:
+        """The number of values of a type; 0 if they have no ranks, because the type contains a sequence or a large set."""
         match type_:
             case SortType() | EnumType() | BoolType():
                 return self.size(type_)
-            case OptionType(of=of):
-                inner = self.values(of)
-                return None if inner is None else inner + 1
-            case RecordType(fields=fields):
-                total = 1
-                for _, t in fields:
-                    inner = self.values(t)
-                    if inner is None:
-                        return None
-                    total *= inner
-                return total
-            case MapType(value=of):
-                inner = self.values(of)
-                return None if inner is None else inner ** self.entries(type_)
-            case SetType(of=of):
-                inner = self.values(of)
-                return None if inner is None or inner > 16 else 1 << inner
+            case OptionType(of=of) if self.values(of):
+                return self.values(of) + 1
+            case RecordType() | MapType():
+                return math.prod(self.values(t) for _, t in self.parts(type_))
+            case SetType(of=of) if 0 < self.values(of) <= 16:
+                return 1 << self.values(of)
             case _:
-                return None
+                return 0
 
     def rank(self, type_: Type, code: int) -> int:
         """The rank of a code. Ranks have no gaps and are in the order of the codes."""
         match type_:
             case OptionType(of=of):
                 return 0 if code == 0 else 1 + self.rank(of, code - 1)
-            case RecordType(fields=fields):
-                parts = self.unpack(type_, code)
+            case RecordType() | MapType():
                 total = 0
-                for (_, t), part in zip(fields, parts, strict=True):
-                    count = self.values(t)
-                    assert count is not None
-                    total = total * count + self.rank(t, part)
-                return total
-            case MapType(value=of):
-                total, count = 0, self.values(of)
-                assert count is not None
-                for part in self.parts(type_, code):
-                    total = total * count + self.rank(of, part)
+                for t, part in self._split(type_, code):
+                    total = total * self.values(t) + self.rank(t, part)
                 return total
             case _:
                 return code
@@ -194,101 +179,60 @@ class Layout:
         match type_:
             case OptionType(of=of):
                 return 0 if rank == 0 else 1 + self.unrank(of, rank - 1)
-            case RecordType(fields=fields):
-                code, shift = 0, 0
-                for _, t in reversed(fields):
-                    count = self.values(t)
-                    assert count is not None
-                    rank, part = divmod(rank, count)
+            case RecordType() | MapType():
+                code = 0
+                for shift, t in reversed(self.parts(type_)):
+                    rank, part = divmod(rank, self.values(t))
                     code |= self.unrank(t, part) << shift
-                    shift += self.width(t)
-                return code
-            case MapType(value=of):
-                code, count = 0, self.values(of)
-                assert count is not None
-                for i in range(self.entries(type_)):
-                    rank, part = divmod(rank, count)
-                    code |= self.unrank(of, part) << i * self.width(of)
                 return code
             case _:
                 return rank
 
     def field_shift(self, type_: RecordType, name: str) -> tuple[int, Type]:
         """Lowest bit of a field within its record's code, and its type."""
-        shift = 0
-        for field_name, t in reversed(type_.fields):
-            if field_name == name:
-                return shift, t
-            shift += self.width(t)
-        raise AssertionError(name)
+        return self.parts(type_)[[field for field, _ in type_.fields].index(name)]
 
-    def unpack(self, type_: RecordType, code: int) -> list[int]:
-        """The codes of a record's fields."""
-        found = []
-        for name, t in type_.fields:
-            shift, _ = self.field_shift(type_, name)
-            found.append(code >> shift & (1 << self.width(t)) - 1)
-        return found
-
-    def parts(self, type_: MapType, code: int) -> list[int]:
-        """The codes of a map's entries, in the order of the keys."""
-        width = self.width(type_.value)
-        return [code >> i * width & (1 << width) - 1 for i in reversed(range(self.entries(type_)))]
+    def _split(self, type_: RecordType | MapType, code: int) -> list[tuple[Type, int]]:
+        """The type and the code of each part."""
+        return [(t, code >> shift & (1 << self.width(t)) - 1) for shift, t in self.parts(type_)]
 
     # --- placing variables
 
     def _place(self) -> None:
-        shared: list[tuple[Variable, int, int]] = []
-        # Tags begin at 1: the hash of a tail is a sum, so the word 0 would not change it.
-        word, tag = 0, 1
-        for variable in self.protocol.ir.variables:
-            entries = 1
-            for key in variable.keys:
-                entries *= self.size(key)
-            form = self._form(variable)
-            if form == "tail":
-                self.slots[variable.name] = Slot(variable, "tail", width=self.width(_member(variable)), tag=tag)
-                self._check_tail(variable)
-                tag += 1
-            elif form == "bits":
-                count = self.values(_member(variable))
-                assert count is not None
-                slot = Slot(variable, "bits", word=word, per_word=WORD_BITS, width=1, count=count)
-                self.slots[variable.name] = slot
-                word += slot.words
+        shared: list[Slot] = []
+        for slot in map(self._slot, self.protocol.ir.variables):
+            if slot.form == "tail":
+                # Tags begin at 1: the hash of a tail is a sum, so the word 0 would not change it.
+                self.slots[slot.variable.name] = replace(slot, tag=len(self.tagged) + 1)
+            elif slot.width * slot.count > WORD_BITS:
+                self.slots[slot.variable.name] = replace(slot, word=self.fixed_words, per_word=WORD_BITS // slot.width)
+                self.fixed_words += self.slots[slot.variable.name].words
             else:
-                width = max(1, self.width(variable.value_type))
-                if width * entries > WORD_BITS:
-                    slot = Slot(variable, "fields", word=word, width=width, per_word=WORD_BITS // width, count=entries)
-                    self.slots[variable.name] = slot
-                    word += slot.words
-                else:
-                    shared.append((variable, width, entries))
-        self._share(shared, word)
+                shared.append(slot)
+        self._share(shared)
 
-    def _share(self, shared: list[tuple[Variable, int, int]], first_free: int) -> None:
+    def _share(self, shared: list[Slot]) -> None:
         """Pack the variables that fit in one word each, widest first, into as few words as possible."""
         used: list[int] = []
-        for variable, width, entries in sorted(shared, key=lambda s: -s[1] * s[2]):
-            bits = width * entries
+        for slot in sorted(shared, key=lambda s: -s.width * s.count):
+            bits = slot.width * slot.count
             index = next((i for i, u in enumerate(used) if u + bits <= WORD_BITS), len(used))
             if index == len(used):
                 used.append(0)
-            self.slots[variable.name] = Slot(variable, "fields", word=first_free + index, shift=used[index], width=width, count=entries)
+            self.slots[slot.variable.name] = replace(slot, word=self.fixed_words + index, shift=used[index])
             used[index] += bits
-        self.fixed_words = first_free + len(used)
+        self.fixed_words += len(used)
 
-    def _form(self, variable: Variable) -> str:
-        if not isinstance(variable.type, SetType):
-            return "fields"
-        count = self.values(variable.type.of)
-        if count is None or count > BITSET_LIMIT:
-            return "tail"
-        return "fields" if count <= MASK_LIMIT else "bits"
-
-    def _check_tail(self, variable: Variable) -> None:
-        if self.width(_member(variable)) > TAG_SHIFT:
-            raise self._too_large(f"a member of `{variable.name}` needs more than {TAG_SHIFT} bits")
+    def _slot(self, variable: Variable) -> Slot:
+        """The form and the size of a variable's slot, without its place."""
+        match variable.type:
+            case SetType(of=of) if not 0 < self.values(of) <= BITSET_LIMIT:
+                if self.width(of) > TAG_SHIFT:
+                    raise self._too_large(f"a member of `{variable.name}` needs more than {TAG_SHIFT} bits")
+                return Slot(variable, "tail")
+            case SetType(of=of) if self.values(of) > MASK_LIMIT:
+                return Slot(variable, "bits", width=1, count=self.values(of))
+        return Slot(variable, "fields", width=max(1, self.width(variable.value_type)), count=math.prod(map(self.size, variable.keys)))
 
     @property
     def tagged(self) -> list[Slot]:
@@ -302,16 +246,9 @@ class Layout:
         match type_:
             case OptionType(of=of):
                 return 0 if value is None else 1 + self.encode(of, value)
-            case RecordType(fields=fields):
-                code = 0
-                for name, t in fields:
-                    code = code << self.width(t) | self.encode(t, getattr(value, name))
-                return code
-            case MapType(value=of):
-                code = 0
-                for _, entry in value.items():
-                    code = code << self.width(of) | self.encode(of, entry)
-                return code
+            case RecordType() | MapType():
+                held = [getattr(value, name) for name, _ in type_.fields] if isinstance(type_, RecordType) else [entry for _, entry in value.items()]
+                return sum(self.encode(t, part) << shift for (shift, t), part in zip(self.parts(type_), held, strict=True))
             case SetType(of=of):
                 return sum(1 << self.rank(of, self.encode(of, member)) for member in value)
             case SeqType(index=index, of=of) | WindowType(index=index, of=of):
@@ -329,24 +266,18 @@ class Layout:
     def decode(self, type_: Type, code: int) -> Any:
         """The CPython value of a code."""
         match type_:
-            case SortType(cls=cls):
-                return cls(code)
-            case EnumType(cls=cls):
-                return list(cls)[code]
-            case BoolType():
-                return bool(code)
             case OptionType(of=of):
                 return None if code == 0 else self.decode(of, code - 1)
-            case RecordType(fields=fields, cls=cls):
-                return cls(*(self.decode(t, part) for (_, t), part in zip(fields, self.unpack(type_, code), strict=True)))
+            case RecordType(cls=cls):
+                return cls(*(self.decode(t, part) for t, part in self._split(type_, code)))
             case MapType():
-                return self._map_of(type_, self.parts(type_, code))
+                return self._map_of(type_, [part for _, part in self._split(type_, code)])
             case SetType(of=of):
                 return frozenset(self.decode(of, self.unrank(of, r)) for r in range(code.bit_length()) if code >> r & 1)
             case SeqType() | WindowType():
                 return self._decode_sequence(type_, code)
             case _:
-                raise AssertionError(type_)
+                return elements_of(type_, self.protocol.context.sizes)[code]
 
     def _decode_sequence(self, type_: SeqType | WindowType, code: int) -> Any:
         width, capacity, index_width = self.width(type_.of), self.capacity(type_), self.width(type_.index)
@@ -362,23 +293,22 @@ class Layout:
         row = [0] * self.fixed_words
         tail: list[int] = []
         for name, value in state.items():
-            slot = self.slots[name]
+            slot, codes = self.slots[name], dict[int, int]()
             if slot.form == "tail":
-                tail += [slot.tag << TAG_SHIFT | self.encode(_member(slot.variable), m) for m in value]
+                tail += [slot.tag << TAG_SHIFT | self.encode(slot.member, m) for m in value]
             elif slot.form == "bits":
-                for m in value:
-                    rank = self.rank(_member(slot.variable), self.encode(_member(slot.variable), m))
-                    row[slot.word + rank // WORD_BITS] |= 1 << rank % WORD_BITS
+                codes = {self.rank(slot.member, self.encode(slot.member, m)): 1 for m in value}
             else:
-                entries = [v for _, v in value.items()] if isinstance(value, Map) else [value]
-                for i, entry in enumerate(entries):
-                    word, shift = self.position(slot, i)
-                    row[word] |= self.encode(slot.variable.value_type, entry) << shift
+                entries = [v for _, v in value.items()] if slot.variable.keys else [value]
+                codes = {i: self.encode(slot.variable.value_type, entry) for i, entry in enumerate(entries)}
+            for i, code in codes.items():
+                word, shift = self.position(slot, i)
+                row[word] |= code << shift
         return row + sorted(tail)
 
     @staticmethod
     def position(slot: Slot, entry: int) -> tuple[int, int]:
-        """Word and lowest bit of an entry of a "fields" slot."""
+        """Word and lowest bit of an entry, or of the bit for a member."""
         if slot.per_word:
             return slot.word + entry // slot.per_word, entry % slot.per_word * slot.width
         return slot.word, slot.shift + entry * slot.width
@@ -395,34 +325,19 @@ class Layout:
 
     def unpack_state(self, row: list[int]) -> State:
         """The state of a row."""
-        found: dict[str, Any] = {}
-        for name, slot in self.slots.items():
-            if slot.form == "tail":
-                codes = (w & (1 << TAG_SHIFT) - 1 for w in row[self.fixed_words :] if w >> TAG_SHIFT == slot.tag)
-                found[name] = frozenset(self.decode(_member(slot.variable), code) for code in codes)
-            elif slot.form == "bits":
-                of = _member(slot.variable)
-                ranks = (r for r in range(slot.count) if row[slot.word + r // WORD_BITS] >> r % WORD_BITS & 1)
-                found[name] = frozenset(self.decode(of, self.unrank(of, r)) for r in ranks)
-            else:
-                found[name] = self._unpack_fields(slot, row)
         # The protocol's class makes its states. Type checkers expect the abstract protocol here, because a mapping returns one.
-        return cast(State, type(self.protocol).state_of(**found))
+        return cast(State, type(self.protocol).state_of(**{name: self._unpack(slot, row) for name, slot in self.slots.items()}))
 
-    def _unpack_fields(self, slot: Slot, row: list[int]) -> Any:
-        type_, mask = slot.variable.value_type, (1 << slot.width) - 1
-        codes = []
-        for i in range(slot.count):
-            word, shift = self.position(slot, i)
-            codes.append(row[word] >> shift & mask)
-        return self._map_of(slot.variable.type, codes) if isinstance(slot.variable.type, MapType) else self.decode(type_, codes[0])
+    def _unpack(self, slot: Slot, row: list[int]) -> Any:
+        if slot.form == "tail":
+            return frozenset(self.decode(slot.member, w & (1 << TAG_SHIFT) - 1) for w in row[self.fixed_words :] if w >> TAG_SHIFT == slot.tag)
+        type_, places = slot.variable.type, (self.position(slot, i) for i in range(slot.count))
+        codes = [row[word] >> shift & (1 << slot.width) - 1 for word, shift in places]
+        if slot.form == "bits":
+            return self.decode(type_, sum(bit << rank for rank, bit in enumerate(codes)))
+        return self._map_of(type_, codes) if isinstance(type_, MapType) else self.decode(type_, codes[0])
 
     def _map_of(self, type_: MapType, codes: list[int]) -> Any:
         """The map with entries of these codes."""
         keys = itertools.product(*(elements_of(key, self.protocol.context.sizes) for key in type_.keys))
         return Map({(k if len(k) > 1 else k[0]): self.decode(type_.value, c) for k, c in zip(keys, codes, strict=True)})
-
-
-def _member(variable: Variable) -> Type:
-    assert isinstance(variable.type, SetType)
-    return variable.type.of

@@ -31,7 +31,7 @@ class _Walks(Engine):
 
     def __init__(self, protocol: Protocol, task: Task) -> None:
         began = time.perf_counter()
-        super().__init__(protocol, Options(properties=task.properties), walk_kernel)
+        super().__init__(protocol, Options(properties=task.properties))
         self.task = task
         with guarded(protocol, "init", None):
             self.first, self.first_at = self.rows_of(protocol.initial_states())
@@ -87,7 +87,7 @@ class _Walks(Engine):
         if self.tally[walk_kernel.LENGTH] + 2 > len(self.way):
             self.way = doubled(self.way)
         self.table.count = int(self.tally[walk_kernel.KNOWN])
-        self.table.room_for(1, lambda work: work(0))
+        self.table.room_for(1)
 
     def _raise_undefined(self) -> None:
         """Repeat the present walk with the interpreter, which raises the error for an expression without a value."""

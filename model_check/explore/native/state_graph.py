@@ -14,7 +14,7 @@ from model_check.behaviour.fairness import Fairness
 from model_check.explore import memory
 from model_check.explore.contract import Options, Progress
 from model_check.explore.liveness.graph import Graph, Numbers, temporal
-from model_check.explore.native import graph_kernel, kernel
+from model_check.explore.native import kernel
 from model_check.explore.native.chunks import SLICE, Chunk
 from model_check.explore.native.engine import PROGRESS_SECONDS, BatchLimit, Engine, Prints, Table, doubled
 from model_check.explore.native.explorer import RECENT, Buffers
@@ -30,7 +30,7 @@ class _Maker(Engine):
     """Makes one graph, level by level."""
 
     def __init__(self, protocol: Protocol, fairness: Fairness, options: Options) -> None:
-        super().__init__(protocol, Options(properties=(), max_memory=options.max_memory), graph_kernel, fairness)
+        super().__init__(protocol, Options(properties=(), max_memory=options.max_memory), fairness)
         self.progress, self.began = options.progress, time.perf_counter()
         self.told = self.began
         self.buffers = Buffers(self.notes_of_its_own(), self.tries_of_its_own(), len(self.actions), 0)

@@ -7,9 +7,8 @@ value. They stand in the branches in which CPython would evaluate the expression
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import replace
 
-from model_check.explore.native.emitter import Row, Writer, identifier
+from model_check.explore.native.emitter import Row, Writer, bits, identifier
 from model_check.explore.native.kernel import REMOVED_RULES, UNDEFINED
 from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS, Slot
 from spec.language import ScopeError, ir
@@ -34,11 +33,11 @@ class Values:
     def atom(self, e: ir.Expr) -> str:
         """A new name for the value (or a constant), so that it is evaluated only once."""
         source = self.value(e)
-        if source.isidentifier() or source.isdigit():
-            return source
-        name = self.writer.fresh()
-        self.writer.line(f"{name} = {source}")
-        return name
+        return source if source.isidentifier() or source.isdigit() else self.writer.local(source)
+
+    def _named(self, e: ir.Expr) -> str:
+        """A new local with the code of a value. It may be assigned to, and it keeps its value when the row changes."""
+        return self.writer.local(self.code(e))
 
     def code(self, e: ir.Expr) -> str:
         """The value as an integer code."""
@@ -81,8 +80,7 @@ class Values:
     def _Unwrap(self, e: ir.Unwrap) -> str:
         if isinstance(e.option, ir.Some):
             return self.value(e.option.value)
-        name = self.writer.fresh()
-        self.writer.line(f"{name} = {self.value(e.option)}")
+        name = self._named(e.option)
         self._undefined_if(f"{name} == 0", e.place, f"{name} = 1")
         return f"({name} != 1)" if e.type == BOOL else f"({name} - 1)"
 
@@ -90,7 +88,7 @@ class Values:
         """Note an expression without a value, and continue with a value that keeps the code within bounds."""
         with self.writer.block(f"if {condition}:"):
             noted = f"notes[{UNDEFINED}]"
-            self.writer.line(f"{noted} = {noted} if {noted} else {self.writer.sites.number(place)}")
+            self.writer.line(f"{noted} = {noted} if {noted} else {self.writer.number(place)}")
             self.writer.line(instead)
 
     def _IsNone(self, e: ir.IsNone) -> str:
@@ -131,8 +129,7 @@ class Values:
             if not lines:
                 found = f"({found} {e.operator} {source})"
                 continue
-            name = self.writer.fresh("b")
-            self.writer.line(f"{name} = {found}")
+            name = self.writer.local(found, "b")
             self.writer.line(f"if {name}:" if e.operator == "and" else f"if not {name}:")
             self.writer.lines += lines
             self.writer.line(f"    {name} = {source}")
@@ -158,36 +155,26 @@ class Values:
 
     def let(self, name: str, value: ir.Expr) -> None:
         """Evaluate a value into a local."""
-        local = self.writer.fresh(f"{name}_")
-        self.writer.line(f"{local} = {self.value(value)}")
-        self.names[name] = local
+        self.names[name] = self.writer.local(self.value(value), f"{name}_")
 
     # --- records and sequences
 
     def _RecordExpr(self, e: ir.RecordExpr) -> str:
         assert isinstance(e.type, RecordType)
-        parts = []
-        for (name, _), part in zip(e.type.fields, e.fields, strict=True):
-            shift, _ = self.layout.field_shift(e.type, name)
-            parts.append(f"({self.code(part)} << {shift})" if shift else self.code(part))
-        return "(" + " | ".join(parts) + ")"
+        parts = zip(e.fields, self.layout.parts(e.type), strict=True)
+        return "(" + " | ".join(f"({self.code(part)} << {shift})" if shift else self.code(part) for part, (shift, _) in parts) + ")"
 
     def _Entry(self, e: ir.Entry) -> str:
         assert isinstance(e.map.type, MapType)
         source, index, width = self.atom(e.map), self.index([self.value(k) for k in e.keys], e.map.type.keys), self.layout.width(e.type)
-        found = self._bits(source, f"(({self.layout.entries(e.map.type) - 1} - {index}) * {width})", width)
+        found = bits(source, f"(({self.layout.entries(e.map.type) - 1} - {index}) * {width})", width)
         return f"({found} != 0)" if e.type == BOOL else found
 
     def _Field(self, e: ir.Field) -> str:
         assert isinstance(e.record.type, RecordType)
         shift, type_ = self.layout.field_shift(e.record.type, e.name)
-        source = self._bits(self.value(e.record), shift, self.layout.width(type_))
+        source = bits(self.value(e.record), shift, self.layout.width(type_))
         return f"({source} != 0)" if type_ == BOOL else source
-
-    @staticmethod
-    def _bits(source: str, shift: int | str, width: int) -> str:
-        shifted = source if shift == 0 else f"({source} >> {shift})"
-        return f"({shifted} & {(1 << width) - 1})"
 
     def _sequence(self, type_: Type) -> tuple[int, int, int]:
         """Longest length, bits of an entry, bits of a position."""
@@ -200,12 +187,12 @@ class Values:
     def last(self, source: str, type_: Type) -> str:
         """The last position of a sequence's or window's code."""
         capacity, width, index = self._sequence(type_)
-        return self._bits(source, capacity * width, index)
+        return bits(source, capacity * width, index)
 
     def first_before(self, source: str, type_: Type) -> str:
         """The position before the first entry."""
         capacity, width, index = self._sequence(type_)
-        return "0" if isinstance(type_, SeqType) else self._bits(source, capacity * width + index, index)
+        return "0" if isinstance(type_, SeqType) else bits(source, capacity * width + index, index)
 
     def _Bound(self, e: ir.Bound) -> str:
         source = self.value(e.sequence)
@@ -213,18 +200,16 @@ class Values:
 
     def _At(self, e: ir.At) -> str:
         capacity, width, _ = self._sequence(e.sequence.type)
-        sequence, position = self.atom(e.sequence), self.writer.fresh()
-        self.writer.line(f"{position} = {self.value(e.position)}")
+        sequence, position = self.atom(e.sequence), self._named(e.position)
         outside = f"{position} <= {self.first_before(sequence, e.sequence.type)} or {position} > {self.last(sequence, e.sequence.type)}"
         self._undefined_if(outside, e.place, f"{position} = 1")
-        source = self._bits(sequence, f"(({capacity} - {position}) * {width})", width)
+        source = bits(sequence, f"(({capacity} - {position}) * {width})", width)
         return f"({source} != 0)" if e.type == BOOL else source
 
     def _Append(self, e: ir.Append) -> str:
         capacity, width, _ = self._sequence(e.type)
         sequence, entry = self.atom(e.sequence), self.code(e.entry)
-        last = self.writer.fresh()
-        self.writer.line(f"{last} = {self.last(sequence, e.type)}")
+        last = self.writer.local(self.last(sequence, e.type))
         self.leave_if(f"{last} >= {capacity}")
         return f"({sequence} + {1 << capacity * width} + ({entry} << (({capacity} - 1 - {last}) * {width})))"
 
@@ -239,19 +224,15 @@ class Values:
 
     def _Slice(self, e: ir.Slice) -> str:
         capacity, width, index = self._sequence(e.type)
-        sequence, after, last = self.atom(e.sequence), self.writer.fresh(), self.writer.fresh()
-        self.writer.line(f"{after} = {self.value(e.after)}")
-        self.writer.line(f"{last} = {self.value(e.last)}")
+        sequence, after, last = self.atom(e.sequence), self._named(e.after), self._named(e.last)
         self._undefined_if(f"{after} > {last} or {last} > {self.last(sequence, e.sequence.type)}", e.place, f"{after} = {last} = 0")
         head = f"(({after} << {index} | {last}) << {capacity * width})"
         return f"({head} | ({sequence} & {self._entries(after, last, capacity, width)}))"
 
     def _Splice(self, e: ir.Splice) -> str:
         capacity, width, _ = self._sequence(e.type)
-        sequence, at, last = self.atom(e.sequence), self.writer.fresh(), self.writer.fresh()
-        self.writer.line(f"{at} = {self.value(e.at)}")
-        window = self.atom(e.window)
-        self.writer.line(f"{last} = {self.last(window, e.window.type)}")
+        sequence, at, window = self.atom(e.sequence), self._named(e.at), self.atom(e.window)
+        last = self.writer.local(self.last(window, e.window.type))
         outside = f"{at} <= {self.first_before(window, e.window.type)} or {at} > {last} or {at} > {self.last(sequence, e.type)} + 1"
         self._undefined_if(outside, e.place, f"{at} = {last} = 1")
         return self._joined(sequence, f"({at} - 1)", window, last, capacity, width)
@@ -264,17 +245,14 @@ class Values:
     def _Extend(self, e: ir.Extend) -> str:
         capacity, width, _ = self._sequence(e.type)
         sequence, window = self.atom(e.sequence), self.atom(e.window)
-        keep, last = self.writer.fresh(), self.writer.fresh()
-        self.writer.line(f"{keep} = {self.last(sequence, e.type)}")
-        self.writer.line(f"{last} = max({keep}, {self.last(window, e.window.type)})")
+        keep = self.writer.local(self.last(sequence, e.type))
+        last = self.writer.local(f"max({keep}, {self.last(window, e.window.type)})")
         self._undefined_if(f"{self.first_before(window, e.window.type)} > {keep}", e.place, f"{last} = {keep}")
         return self._joined(sequence, keep, window, last, capacity, width)
 
     def _Part(self, e: ir.Part) -> str:
         capacity, width, _ = self._sequence(e.type)
-        sequence, first, last = self.atom(e.sequence), self.writer.fresh(), self.writer.fresh()
-        self.writer.line(f"{first} = {self.value(e.first)}")
-        self.writer.line(f"{last} = {self.value(e.last)}")
+        sequence, first, last = self.atom(e.sequence), self._named(e.first), self._named(e.last)
         outside = f"{first} == 0 or {first} > {last} + 1 or {last} > {self.last(sequence, e.type)}"
         self._undefined_if(outside, e.place, f"{first}, {last} = 1, 0")
         entries = f"({sequence} & {self._entries(f'({first} - 1)', last, capacity, width)})"
@@ -282,16 +260,15 @@ class Values:
 
     def _Concat(self, e: ir.Concat) -> str:
         capacity, width, _ = self._sequence(e.type)
-        left, right, length = self.atom(e.left), self.atom(e.right), self.writer.fresh()
-        self.writer.line(f"{length} = {self.last(left, e.type)}")
+        left, right = self.atom(e.left), self.atom(e.right)
+        length = self.writer.local(self.last(left, e.type))
         self.leave_if(f"{length} + {self.last(right, e.type)} > {capacity}")
         # The lengths stand above the entries, so they add up.
         entries = f"({right} & {(1 << capacity * width) - 1})"
         return f"({left} + (({right} >> {capacity * width}) << {capacity * width}) + ({entries} >> {length} * {width}))"
 
     def _Neighbour(self, e: ir.Neighbour) -> str:
-        name = self.writer.fresh()
-        self.writer.line(f"{name} = {self.value(e.of)}")
+        name = self._named(e.of)
         if e.by == 1:
             self.leave_if(f"{name} >= {self.layout.size(e.type) - 1}")
             return f"({name} + 1)"
@@ -299,8 +276,7 @@ class Values:
         return f"({name} - 1)"
 
     def _Shift(self, e: ir.Shift) -> str:
-        name = self.writer.fresh()
-        self.writer.line(f"{name} = {self.value(e.of)} {e.operator} {self.value(e.by)}")
+        name = self.writer.local(f"{self.value(e.of)} {e.operator} {self.value(e.by)}")
         if ir.may_pass_end(e, "+"):
             self.leave_if(f"{name} >= {self.layout.size(e.type)}")
         if ir.may_pass_end(e, "-"):
@@ -343,8 +319,7 @@ class Values:
                 f"{e.place}: the set `{e.variable}` has too many possible members to be used as a value; natively it works only in `in`, `for` and `<=`; "
                 "use --engine interpreter"
             )
-        word, shift = self.place(slot, list(e.keys))
-        source = self._bits(f"{row.array}[{row.offset} + {word}]", shift, slot.width)
+        source = self.entry(row, slot, [self.value(k) for k in e.keys])
         return f"({source} != 0)" if e.type == BOOL else source
 
     def row(self, e: ir.Read) -> Row:
@@ -354,17 +329,17 @@ class Values:
             return self.after
         return self.now
 
-    def place(self, slot: Slot, keys: list[ir.Expr]) -> tuple[str, str | int]:
-        """Source of the word and the lowest bit of an entry of a map variable (or of a plain one)."""
-        return self.place_of([self.value(k) for k in keys], slot)
+    def entry(self, row: Row, slot: Slot, keys: list[str]) -> str:
+        """Source of the code in an entry of a map variable, or in a plain variable."""
+        word, shift = self.place_of(keys, slot)
+        return bits(f"{row.array}[{row.offset} + {word}]", shift, slot.width)
 
     def place_of(self, keys: list[str], slot: Slot) -> tuple[str, str | int]:
-        """`place` for keys given as source."""
+        """Source of the word and the lowest bit of an entry of a map variable (or of a plain one)."""
         index = self.index(keys, slot.variable.keys)
         if not slot.per_word:
             return str(slot.word), slot.shift if index == "0" else f"({slot.shift} + {index} * {slot.width})"
-        name = self.writer.fresh()
-        self.writer.line(f"{name} = {index}")
+        name = self.writer.local(index)
         return f"{slot.word} + {name} // {slot.per_word}", f"({name} % {slot.per_word} * {slot.width})"
 
     def index(self, keys: list[str], types: tuple[KeyType, ...]) -> str:
@@ -394,17 +369,10 @@ class Values:
                 if self.layout.values(of) == self.layout.greatest(of) + 1:
                     return code
                 return f"(0 if {code} == 0 else 1 + {self.rank(of, f'({code} - 1)')})"
-            case RecordType(fields=fields):
-                found = ""
-                for name, t in fields:
-                    shift, _ = self.layout.field_shift(type_, name)
-                    part = self.rank(t, self._bits(code, shift, self.layout.width(t)))
-                    found = part if not found else f"({found} * {self.layout.values(t)} + {part})"
-                return found or "0"
-            case MapType(value=of):
-                count, width, found = self.layout.values(of), self.layout.width(of), "0"
-                for i in reversed(range(self.layout.entries(type_))):
-                    found = f"({found} * {count} + {self.rank(of, self._bits(code, i * width, width))})"
+            case RecordType() | MapType():
+                found = "0"
+                for shift, t in self.layout.parts(type_):
+                    found = f"({found} * {self.layout.values(t)} + {self.rank(t, bits(code, shift, self.layout.width(t)))})"
                 return found
             case _:
                 return code
@@ -413,40 +381,31 @@ class Values:
         """Source of the code with a rank."""
         if not isinstance(type_, (OptionType, RecordType, MapType)) or self.layout.greatest(type_) + 1 == self.layout.values(type_):
             return rank
-        count = self.layout.values(type_)
-        assert count is not None
-        table = self.writer.table(f"CODES_{identifier(type_)}", [self.layout.unrank(type_, r) for r in range(count)])
+        table = self.writer.table(f"CODES_{identifier(type_)}", [self.layout.unrank(type_, r) for r in range(self.layout.values(type_))])
         return f"{table}[{rank}]"
 
     def _Member(self, e: ir.Member) -> str:
-        assert isinstance(e.set.type, SetType)
-        of = e.set.type.of
-        big = self._big_slot(e.set)
-        element = self.atom(e.element) if e.element.type != BOOL else self.code(e.element)
-        if isinstance(e.set, ir.SetExpr) and not e.set.elements:
+        return self.contains(e.set, self._named(e.element))
+
+    def contains(self, members: ir.Expr, element: str) -> str:
+        """Source of the test whether a set has the element with this code."""
+        assert isinstance(members.type, SetType)
+        if isinstance(members, ir.SetExpr) and not members.elements:
             return "False"
+        if isinstance(members, ir.SetOperation) and self._over_big(members):
+            junction = {"|": "or", "&": "and", "-": "and not"}[members.operator]
+            return f"({self.contains(members.left, element)} {junction} {self.contains(members.right, element)})"
+        big = self._big_slot(members)
         if big is None:
-            if isinstance(e.set, ir.SetOperation) and self._over_big(e.set):
-                return self._member_of_operation(e, element)
-            return f"(({self.value(e.set)} >> {self.rank(of, element)}) & 1 != 0)"
+            return f"(({self.value(members)} >> {self.rank(members.type.of, element)}) & 1 != 0)"
         slot, row = big
         if slot.form == "tail":
             return f"tail_has({row.array}, {row.offset} + {self.layout.fixed_words}, {row.tail}, {self.tagged(slot, element)})"
-        rank = self.writer.fresh()
-        self.writer.line(f"{rank} = {self.rank(of, element)}")
+        rank = self.writer.local(self.rank(slot.member, element))
         return f"(({row.array}[{row.offset} + {slot.word} + {rank} // {WORD_BITS}] >> ({rank} % {WORD_BITS})) & 1 != 0)"
 
     def _over_big(self, e: ir.SetOperation) -> bool:
         return any(self._big_slot(x) is not None or (isinstance(x, ir.SetOperation) and self._over_big(x)) for x in (e.left, e.right))
-
-    def _member_of_operation(self, e: ir.Member, element: str) -> str:
-        assert isinstance(e.set, ir.SetOperation)
-        name = self.writer.fresh("element")
-        self.writer.line(f"{name} = {element}")
-        held = ir.Name(type=e.element.type, name=name)
-        self.names[name] = name
-        left, right = (self.value(replace(e, element=held, set=s)) for s in (e.set.left, e.set.right))
-        return {"|": f"({left} or {right})", "&": f"({left} and {right})", "-": f"({left} and not {right})"}[e.set.operator]
 
     @staticmethod
     def tagged(slot: Slot, code: str) -> str:
@@ -458,8 +417,8 @@ class Values:
         if not e.elements:
             return "0"
         self.layout.width(e.type)
-        bits = [f"(1 << {self.rank(e.type.of, self.atom(x) if x.type != BOOL else self.code(x))})" for x in e.elements]
-        return "(" + " | ".join(bits) + ")"
+        masks = [f"(1 << {self.rank(e.type.of, self._named(x))})" for x in e.elements]
+        return "(" + " | ".join(masks) + ")"
 
     def _SetOperation(self, e: ir.SetOperation) -> str:
         left, right = self.value(e.left), self.value(e.right)
@@ -471,10 +430,8 @@ class Values:
         return f"({self.writer.table(f'WINS_{e.sort.name}', wins)}[{self.value(e.members)}] != 0)"
 
     def _IsMajority(self, e: ir.IsMajority) -> str:
-        assert isinstance(e.of.type, SetType) and isinstance(e.of.type.of, SortType)
         members, of = self.atom(e.members), self.atom(e.of)
-        counts = self.writer.table(f"COUNT_{e.of.type.of.name}", [m.bit_count() for m in range(1 << self.layout.size(e.of.type.of))])
-        return f"(2 * {counts}[{members} & {of}] > {counts}[{of}])"
+        return f"(2 * count_bits({members} & {of}) > count_bits({of}))"
 
     def quorum_masks(self, sort: SortType) -> list[int]:
         """The minimal quorums of a sort as masks."""

@@ -24,7 +24,6 @@ from model_check.explore.native.kernel import (
     WORDS,
     check_state,
     check_step,
-    move_prints,
     note_witnesses,
     print_of,
     same_rows,
@@ -162,7 +161,3 @@ def wander(
         if notes[UNDEFINED] != 0:
             return False
     return False
-
-
-CONSTANTS = ("NONE", "WALKS", "STEPS", "KNOWN", "LENGTH", "TAIL")
-LOOPS = (move_prints, same_rows, seek_witnesses, note_witnesses, arrive, choose, begin, take, wander)

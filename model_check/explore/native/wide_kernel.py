@@ -1,4 +1,4 @@
-"""The loops of a search on disk or on many machines: those of `kernel.py` with fingerprints of 96 bits, and look-ups of old fingerprints.
+"""The further loops of a search on disk or on many machines: look-ups of old fingerprints, which have 96 bits.
 
 A *sieve* is a Bloom filter with three bits in one word. It holds the fingerprints of one level. About one in a hundred others passes it.
 """
@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import numpy as np
 
-from model_check.explore.native import kernel
 from model_check.explore.native.runtime import extra_at, holds_print, home, print_at, shard_of
 
 WIDE = 1
@@ -37,7 +36,3 @@ def look_up(prints, count, table, shards, shard_size, marks):
     for k in range(count):
         mark = print_at(prints, k, WIDE)
         marks[k] = holds_print(table, shard_of(mark, shards), shard_size, mark, extra_at(prints, k, WIDE), WIDE)
-
-
-CONSTANTS = kernel.CONSTANTS
-LOOPS = (*kernel.LOOPS, sieve_bits, fill_sieve, sift, look_up)

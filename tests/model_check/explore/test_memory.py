@@ -52,9 +52,9 @@ def test_a_growing_table_gives_back_what_it_has_moved() -> None:
     before, after = in_new_process("""
 import numpy as np
 from model_check.explore.contract import Options
-from model_check.explore.native import engine, kernel
+from model_check.explore.native import engine
 from spec.consensus import Consensus
-table = engine.Table(1, engine.Engine(Consensus(Consensus.default_scope), Options(), kernel).code)
+table = engine.Table(1, engine.Engine(Consensus(Consensus.default_scope), Options()).code)
 table.room_for(1 << 14)  # the compiler needs memory too
 table.shard_size = 1 << 23
 table.places = engine.Places(table.shard_size)

@@ -78,9 +78,9 @@ def _changes_while_it_looks(self: actions._ActionTranslator, slot: Slot, s: ir.S
 
 def _last_not_first(original: Callable[..., str]) -> Callable[..., str]:
     def first(self: Translator, e: ir.First) -> str:
-        name = self.writer.fresh("first")
-        self.writer.line(f"{name} = 0")
-        self.over((e.binder,), lambda: self.writer.line(f"{name} = 1 + {self.names[e.binder.name]}"))
+        name = self.writer.local("0", "first")
+        with self.over((e.binder,)):
+            self.writer.line(f"{name} = 1 + {self.names[e.binder.name]}")
         return name
 
     return first
@@ -102,9 +102,9 @@ def _goes_on_after_failing(self: Writer) -> None:
 
 
 def _hoists_over_empty(original: Callable[..., Any]) -> Callable[..., Any]:
-    def split(act: ir.Action) -> Any:
+    def split(act: ir.Action, labelled: bool) -> Any:
         with mock.patch.object(ir, "may_lack_value", return_value=False):
-            return original(act)
+            return original(act, labelled)
 
     return split
 
@@ -154,7 +154,7 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "a large set made anew keeps what it held": (runtime, "tail_clear", _forgets_nothing),
     "a large set is made anew in place": (actions._ActionTranslator, "_store_large", _changes_while_it_looks),
     "first is last": (Translator, "_First", _last_not_first(Translator._First)),
-    "nothing leaves the scope": (Translator, "leave_if", _never_leaves(Translator.leave_if)),
+    "nothing leaves the scope": (actions._ActionTranslator, "leave_if", _never_leaves(Translator.leave_if)),
     "a failing loop goes on": (Writer, "leave", _goes_on_after_failing),
     "guards stand above empty sets": (actions, "_split", _hoists_over_empty(actions._split)),
     "actions do not see their own writes": (actions._ActionTranslator, "_copy", _reads_the_old_state(actions._ActionTranslator._copy)),

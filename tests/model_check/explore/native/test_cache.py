@@ -57,5 +57,5 @@ def test_a_changed_invariant_compiles_no_action(load_spec, compiled):
     compiled.clear()
     assert check(load_spec("\n" + text + "not all(self.waits[c] for c in Client)").Strong(), properties=("fine",)).verdict == "violated"
     (module,) = compiled
-    assert "inv_fine" in module
+    assert "invariant_fine" in module
     assert "act_0_ask" not in module

@@ -91,7 +91,7 @@ def test_ranks_are_dense_and_ascending(chance):
             continue
         of = variable.value_type.of
         count = layout.values(of)
-        if count is None or count > 2000:
+        if not 0 < count <= 2000:
             continue
         codes = [layout.unrank(of, rank) for rank in range(count)]
         assert codes == sorted(set(codes))
