@@ -98,29 +98,24 @@ class Values:
         return f"(not {self.value(e.operand)})"
 
     def _Compare(self, e: ir.Compare) -> str:
-        big = self._big_slot(e.left), self._big_slot(e.right)
-        if all(big):
-            return self._compare_big(e.ascending)
+        if self._big_slot(e.left) or self._big_slot(e.right):
+            smaller, larger = e.ascending.left, e.ascending.right
+            if e.operator in ("<=", ">="):
+                return self._subset(smaller, larger)
+            return f"(({self._subset(smaller, larger)} and {self._subset(larger, smaller)}) {e.operator} True)"
         left, right = self.value(e.left), self.value(e.right)
         if e.operator in ("<=", ">=") and isinstance(e.left.type, SetType):
-            smaller, larger = (left, right) if e.operator == "<=" else (right, left)
-            return f"(({smaller}) & ~({larger}) == 0)"
+            return f"(({left}) & ~({right}) == 0)" if e.operator == "<=" else f"(({right}) & ~({left}) == 0)"
         return f"({left} {e.operator} {right})"
 
-    def _compare_big(self, e: ir.Compare) -> str:
-        one = f"{self._subset(e.left, e.right)}"
-        if e.operator == "<=":
-            return one
-        both = f"({one} and {self._subset(e.right, e.left)})"
-        return both if e.operator == "==" else f"(not {both})"
-
     def _subset(self, left: ir.Expr, right: ir.Expr) -> str:
-        (slot, a), (_, b) = self._require_big(left), self._require_big(right)
-        if slot.form == "tail":
-            fixed = self.layout.fixed_words
-            return f"tail_subset({a.array}, {a.offset} + {fixed}, {a.tail}, {b.array}, {b.offset} + {fixed}, {b.tail}, {slot.tag})"
-        tests = [f"({a.array}[{a.offset} + {slot.word + i}] & ~{b.array}[{b.offset} + {slot.word + i}]) == 0" for i in range(slot.words)]
-        return "(" + " and ".join(tests) + ")"
+        """Whether a large set is a subset of another one."""
+        assert isinstance(left.type, SetType)
+        if isinstance(left, ir.SetExpr) and not left.elements:
+            return "True"
+        member = ir.Name(type=left.type.of, name=self.writer.fresh("_member"))
+        binder = ir.Binder(member.name, member.type, ir.SetDomain(left))
+        return self.value(ir.Quantifier(type=BOOL, operator="all", binders=(binder,), body=ir.Member(type=BOOL, element=member, set=right)))
 
     def _Junction(self, e: ir.Junction) -> str:
         found = self.value(e.operands[0])
@@ -299,6 +294,10 @@ class Values:
         if not isinstance(e.of.type, SetType):
             source = self.atom(e.of)
             return f"({self.last(source, e.of.type)} - {self.first_before(source, e.of.type)})"
+        match e.of:
+            case ir.SetComprehension(element=ir.Name(name=name), binders=(ir.Binder(domain=ir.SetDomain()) as binder,)) if name == binder.name:
+                # Count the members that pass, because their set may be too large for a word.
+                return self.value(ir.Total(type=e.type, binders=(binder,), body=ir.Const(type=e.type, value=1)))
         big = self._big_slot(e.of)
         if big is None:
             return f"count_bits({self.value(e.of)})"
@@ -356,11 +355,6 @@ class Values:
         if isinstance(e, ir.Read) and not e.keys and self.layout.slots[e.variable].form in ("bits", "tail"):
             return self.layout.slots[e.variable], self.row(e)
         return None
-
-    def _require_big(self, e: ir.Expr) -> tuple[Slot, Row]:
-        found = self._big_slot(e)
-        assert found is not None
-        return found
 
     def rank(self, type_: Type, code: str) -> str:
         """Source of the rank of a code."""

@@ -231,5 +231,42 @@ class FieldOfNone(Protocol):
         self.last = None
 
 
-DEFINED = ("Guarded", "LeavesInLoop", "LeavesInLaterTurn", "FailsInInnerLoop", "LeavesInQuantifier")
+class LargeSets(Protocol):
+    """Two sets, each of several words, are compared with each other and with the empty set."""
+
+    default_scope = Scope(node=2, level=9)
+
+    sent: Set[Report]
+    got: Set[Report]
+
+    def init(self) -> None:
+        """Nothing was said."""
+        self.sent = Set()
+        self.got = Set()
+
+    @action
+    def send(self, n: Node) -> None:
+        """Nothing is on its way."""
+        require(self.sent == self.got or self.sent == Set())
+        self.sent |= {Report(n, max(Level), Set())}
+
+    @action
+    def forge(self, n: Node) -> None:
+        """A report arrives that was perhaps never sent."""
+        require(self.sent >= self.got and len({m for m in self.got if m.sender == n}) == 0)
+        self.got |= {Report(n, max(Level), Set())}
+
+    @witness
+    def forged(self) -> bool:
+        """The sets differ."""
+        return self.got != self.sent and not self.got <= self.sent
+
+
+class LargerSets(LargeSets):
+    """Their members lie in the tail."""
+
+    default_scope = Scope(node=2, level=70)
+
+
+DEFINED = ("LargeSets", "LargerSets", "Guarded", "LeavesInLoop", "LeavesInLaterTurn", "FailsInInnerLoop", "LeavesInQuantifier")
 UNDEFINED = ("LeavesAfterUndefined", "SpliceInOrder", "FieldOfNone")
