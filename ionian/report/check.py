@@ -25,7 +25,6 @@ from model_check.explore.check import Result
 from model_check.explore.contract import Figures, Progress
 from model_check.explore.estimate import DISK_BYTES, estimate
 from model_check.explore.gaps import Gap, gaps
-from model_check.explore.liveness.graph import temporal
 from model_check.explore.refine import RefinementResult
 from model_check.explore.simulate import Simulation
 from spec.language import State, Step
@@ -275,10 +274,9 @@ def _where(result: Result) -> str:
         return f"{result.property} after {counted(len(result.trace.steps), 'step')}{_shortest(result)}"
     if result.verdict == "inconclusive":
         return f"stopped: {result.stopped}; " + ("no violation so far" if result.distinct_states else "nothing was checked yet")
-    endless = [] if result.origin.protocol is None else [p.name for p in temporal(result.origin.protocol) if p.name in result.properties]
-    own = [name for name in result.properties if name not in (TYPE_INVARIANT, DEADLOCK, *endless)]
+    own = [name for name in result.properties if name not in (TYPE_INVARIANT, DEADLOCK, *result.temporal)]
     states = "state within the bounds above" if result.bounds else "reachable state of this scope"
-    groups = ((own, states), (endless, "fair run"))
+    groups = ((own, states), (result.temporal, "fair run"))
     checked = ", and ".join(f"{counted(len(names), 'property', 'properties')}, in every {where}" for names, where in groups if names)
     if not checked:
         checked = f"no deadlock in any {states}" if result.properties == (DEADLOCK,) else "no error was found, but the spec has no property to check"

@@ -24,8 +24,9 @@ behaviour that only the scope ends is not fair, hence no counterexample. The rep
 
 **Evidence.** CPython replays each lasso, and checks the property and all fairness conditions on it again (`lasso.py`). TLC finds the same verdicts.
 
-**Cost.** For `proposers` with 5 acceptors and 3 proposers (937,876 states, 9,229,677 steps), safety takes 0.6 s of processor time, and two
-temporal properties take 1.5 s on top. Most of this makes the graph. Each further property, and each choice of its parameters, is one more search.
+**Cost.** The native search for safety also keeps the graph. For `proposers` with 5 acceptors and 3 proposers (937,876 states, 9,229,677 steps),
+safety takes 0.5 s of processor time, and 1.2 s with two temporal properties; on an empty cache, 1.1 s and 2.3 s. Each further property, and each choice
+of its parameters, is one more search for loops.
 
 **What is given up.** Symmetry and partial-order reduction would merge or drop loops, and a depth limit or a constraint would cut them. With one of
 these, liveness is not checked, and the report says so.

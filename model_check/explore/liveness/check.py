@@ -4,28 +4,18 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import replace
+from functools import partial
 
 from model_check.behaviour.endless import instances
 from model_check.behaviour.fairness import Fairness
-from model_check.behaviour.trace import Trace
-from model_check.explore.contract import Options, end_after
+from model_check.behaviour.progress import doing
+from model_check.explore import interpreter
+from model_check.explore.contract import Options, Outcome, end_after, ending_in_order
 from model_check.explore.liveness.graph import Graph, interpreted_graph, temporal
 from model_check.explore.liveness.lasso import replay
 from model_check.explore.liveness.search import Search
 from spec.language import IonianError, Protocol
-
-
-@dataclass(frozen=True)
-class Liveness:
-    """The result: a property with a lasso that violates it, if there is one. `ends_of_scope` counts the ends that only the scope causes."""
-
-    property: str = ""
-    trace: Trace | None = None
-    ends_of_scope: int = 0
-    seconds: float = 0.0
-    vacuous: tuple[str, ...] = ()
-    """The properties whose premise is never true."""
 
 
 def wanted(protocol: Protocol, options: Options) -> tuple[str, ...]:
@@ -47,31 +37,38 @@ def wanted(protocol: Protocol, options: Options) -> tuple[str, ...]:
     return () if found else names
 
 
-def check_liveness(protocol: Protocol, options: Options, names: tuple[str, ...], spent: float) -> Liveness:
-    """Look for a fair behaviour that violates one of the temporal properties. CPython replays it. `spent` seconds of the time limit are gone."""
-    began = time.perf_counter()
+def check_liveness(protocol: Protocol, options: Options, names: tuple[str, ...]) -> Outcome:
+    """Check safety. If it holds, look for a fair behaviour that violates one of the temporal properties. CPython replays it."""
+    fairness = Fairness(protocol, options.unfair)
 
     def limit_time() -> None:
-        end_after(options.max_time, spent + time.perf_counter() - began)
+        end_after(options.max_time, time.perf_counter() - began)
 
-    fairness = Fairness(protocol, options.unfair)
-    graph = _graph(protocol, fairness, options, limit_time)
-    search, found = Search(graph, fairness), Liveness()
+    if options.engine == "interpreter":
+        outcome = interpreter.explore(protocol, options)
+        graph: Callable[[], Graph] = partial(interpreted_graph, protocol, fairness, limit_time)
+    else:
+        from model_check.explore.native.state_graph import GraphExplorer  # noqa: PLC0415  # only native runs need LLVM
+
+        explorer = GraphExplorer(protocol, options, fairness)
+        outcome, graph = explorer.run(), explorer.graph
+    began = time.perf_counter() - outcome.seconds
+    if outcome.distinct_states and outcome.violation is None and not outcome.stopped:
+        with ending_in_order(outcome), doing("looking for fair loops"):
+            _find_lasso(protocol, Search(graph(), fairness), names, outcome, limit_time)
+    outcome.seconds = time.perf_counter() - began
+    return outcome
+
+
+def _find_lasso(protocol: Protocol, search: Search, names: tuple[str, ...], outcome: Outcome, limit_time: Callable[[], None]) -> None:
+    """Complete an outcome with the lasso of the first property that has one."""
     applied = set[str]()
-    for instance, truth in zip(instances(protocol, *temporal(protocol)), graph.truth.T, strict=True):
+    for instance, truth in zip(instances(protocol, *temporal(protocol)), search.graph.truth.T, strict=True):
         prop, premise = instance.property, truth & 2 != 0
         if prop.premise is None or premise.any():
             applied.add(prop.name)
-        if prop.name in names and found.trace is None:
+        if prop.name in names and outcome.lasso is None:
             limit_time()
             if (path := search.violation(prop.kind, truth & 1 != 0, premise)) is not None:
-                found = Liveness(prop.name, replay(protocol, fairness, graph, path))
-    return replace(found, ends_of_scope=search.ends_of_scope, seconds=time.perf_counter() - began, vacuous=tuple(n for n in names if n not in applied))
-
-
-def _graph(protocol: Protocol, fairness: Fairness, options: Options, limit_time: Callable[[], None]) -> Graph:
-    if options.engine == "interpreter":
-        return interpreted_graph(protocol, fairness, limit_time)
-    from model_check.explore.native.state_graph import native_graph  # noqa: PLC0415  # only native runs need LLVM
-
-    return native_graph(protocol, fairness, options, limit_time)
+                outcome.lasso = replace(replay(protocol, search.fairness, search.graph, path), violates=prop.name)
+    outcome.temporal, outcome.endless_ends, outcome.vacuous = names, search.ends_of_scope, tuple(n for n in names if n not in applied)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from model_check.behaviour.fairness import Fairness
+from model_check.behaviour.fairness import Declaration, Fairness
 from model_check.explore.native.emitter import Row, Writer
 from model_check.explore.native.expressions import Translator
 from model_check.explore.native.kernel import FULL, POSITION, ROWS, WORDS
@@ -28,15 +28,14 @@ def define(writer: Writer, head: str) -> None:
 def write_actions(writer: Writer, prefix: str, fairness: Fairness | None = None) -> None:
     """Write one function for each action, and `successors`, which calls them in order. The names begin with `prefix`.
 
-    With `fairness`, the origin of a row has the number of its fairness condition, plus 1, in place of its position. A step that would leave the
-    scope then gives a row without words.
+    With `fairness`, they also write what the graph for liveness needs (`kernel.py`).
     """
     actions = writer.layout.protocol.ir.actions
     for number, act in enumerate(actions):
         define(writer, f"{prefix}act_{number}_{act.name}{_STEP_SIGNATURE}")
         mark = len(writer.lines)
         writer.leaves = False
-        _ActionTranslator(writer, number, fairness).write(act)
+        _ActionTranslator(writer, number, fairness.declared.get(act.name) if fairness else None).write(act)
         if writer.leaves:
             writer.lines.insert(mark, "    leaves = False")
     define(writer, f"{prefix}successors{_STEP_SIGNATURE}")
@@ -47,9 +46,9 @@ def write_actions(writer: Writer, prefix: str, fairness: Fairness | None = None)
 class _ActionTranslator(Translator):
     """Writes one action: loops over its parameters, guards in the outermost loop that binds what they read, then effects."""
 
-    def __init__(self, writer: Writer, number: int, fairness: Fairness | None) -> None:
+    def __init__(self, writer: Writer, number: int, fair: Declaration | None) -> None:
         super().__init__(writer, BEFORE)
-        self.number, self.copied, self.fairness = number, False, fairness
+        self.number, self.copied, self.fair = number, False, fair
         self.arguments: dict[str, str] = {}
         """The code for each parameter. A procedure has names of its own."""
 
@@ -57,7 +56,7 @@ class _ActionTranslator(Translator):
         """End the action if it leaves the scope, and note the state. EV has a word for this after the counts of all actions."""
         with self.writer.block(f"if {condition}:"):
             self.writer.line(f"EV[{len(self.layout.protocol.ir.actions) + self.number}] = p + 1")
-            if self.fairness is not None:
+            if self.fair is not None:
                 self._emit_nothing()
             self.writer.leave()
 
@@ -69,20 +68,18 @@ class _ActionTranslator(Translator):
         self.writer.line(f"notes[{ROWS}] += 1")
 
     def _origin(self) -> str:
-        """The code for the origin of a row: the state, the position of the step or its fairness condition, and the action."""
-        kind = f"notes[{POSITION}]"
-        if self.fairness is not None:
-            declared = self.fairness.declared.get(self.layout.protocol.ir.actions[self.number].name)
-            kind = "0"
-            for name, size in () if declared is None else declared.parameters:
-                kind = f"({kind} * {size} + {self.arguments[name]})"
-            kind = "0" if declared is None else f"({kind} + {declared.first + 1})"
-        return f"(p << 32) | ({kind} << 8) | {self.number}"
+        """The code for the origin of a row: the state, the position of the step, its label, and the action."""
+        label = "0"
+        if self.fair is not None:
+            for name, size in self.fair.parameters:
+                label = f"({label} * {size} + {self.arguments[name]})"
+            label = f"({label} + {self.fair.first + 1})"
+        return f"(p << 40) | (notes[{POSITION}] << 24) | ({label} << 8) | {self.number}"
 
     def write(self, act: ir.Action) -> None:
         """Write the body of the action's function."""
         self._count(act)
-        guards, effects = _split(act, self.fairness is not None)
+        guards, effects = _split(act, self.fair is not None)
         with self.writer.block("for once in range(1):"):
             self._level(act, guards, effects, 0)
 

@@ -93,12 +93,12 @@ class Engine:
         return self.layout.unpack_state([int(x) for x in row])
 
     def bad(self, notes: Words) -> tuple[int, str] | None:
-        """The first violation in the notes: its place (parent << 24 | position of the step) and the property. Steps come before states."""
+        """The first violation in the notes: its place (parent << 16 | position of the step) and the property. Steps come before states."""
         found: list[tuple[int, int, str]] = []
         if notes[kernel.STEP_BAD] != kernel.NONE:
-            found.append((int(notes[kernel.STEP_BAD]) >> 8, 0, self.program.step_names[notes[kernel.STEP_PROPERTY]]))
+            found.append((int(notes[kernel.STEP_BAD]) >> 24, 0, self.program.step_names[notes[kernel.STEP_PROPERTY]]))
         if notes[kernel.STATE_BAD] != kernel.NONE:
-            found.append((int(notes[kernel.STATE_BAD]) >> 8, 1, self.program.state_names[notes[kernel.STATE_PROPERTY]]))
+            found.append((int(notes[kernel.STATE_BAD]) >> 24, 1, self.program.state_names[notes[kernel.STATE_PROPERTY]]))
         if not found:
             return None
         where, _, name = min(found)

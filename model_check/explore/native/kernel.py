@@ -10,10 +10,15 @@ by all workers:
 3. `absorb`: each worker checks the accepted states of its part and closes the gaps. The result is the next frontier, in order.
 
 Buffers: `found` has rows, `found_at` offsets (one more than rows), `found_print` fingerprints, `found_meta`
-(parent << 32 | position of the step << 8 | action), and `accepted` flags. `evaluated` counts the argument tuples tried for each action;
+(parent << 40 | position of the step << 24 | its label << 8 | action),
+and `accepted` flags. `evaluated` counts the argument tuples tried for each action;
 after these, it has for each action the last state in which it would have left the scope, plus 1; then the number of states that end only because
 of the scope, and the first deadlock, plus 1. `notes` has counters, and bit masks of the rules removed
 and of the properties and constraints wanted. So one compiled program serves all of them.
+
+With `GRAPH`, the search also makes the graph for liveness. A step's label is then its fairness condition plus 1, and a fair step that would leave the
+scope gives a row without words. `edges` has two words for each such step, and for each step that changes the state: its meta, and the fingerprint of
+the state after it (0 outside the scope).
 """
 
 from __future__ import annotations
@@ -26,11 +31,11 @@ from model_check.explore.native.runtime import extra_at, holds_print, home, inse
 
 # Positions in `notes`. The first two count the rows of the batch and their words.
 ROWS, WORDS, POSITION, UNDEFINED, FULL, FOUND, FOUND_END, GENERATED = range(8)
-STEP_BAD, STEP_PROPERTY, STATE_BAD, STATE_PROPERTY, NEXT_PARENT, ACCEPTED, READ_AHEAD = range(8, 15)
+STEP_BAD, STEP_PROPERTY, STATE_BAD, STATE_PROPERTY, NEXT_PARENT, ACCEPTED, READ_AHEAD, EDGES = range(8, 16)
 REMOVED_RULES, WANTED_STATES, WANTED_STEPS, WANTED_CONSTRAINTS = range(16, 20)
 NOTES = 20
 BATCH = 2048
-# The position of a step and a state's number of children have 16 bits, the number of an action 8.
+# The position of a step, its label and a state's number of children have 16 bits, the number of an action 8.
 MOST_SUCCESSORS = 65_535
 MOST_ACTIONS = 256
 NONE = -1
@@ -47,7 +52,8 @@ print_of: Any = None
 extra_of: Any = None
 only_sends: Any = None
 forget: Any = None
-FIXED_WORDS = STEP_PROPERTIES = EAGER = WIDE = 0
+truth_of: Any = None
+FIXED_WORDS = STEP_PROPERTIES = EAGER = GRAPH = WIDE = 0
 
 
 def move_prints(old, low, high, new, shard, new_size):
@@ -121,7 +127,7 @@ def generate(frontier, offsets, parent, high, cand, cand_at, cand_tail, cand_met
                 for j in range(actions):
                     evaluated[j] = saved[actions + j]
                 return parent
-            if notes[ROWS] == count_before:
+            if notes[POSITION] == 0:
                 note_end(frontier, start, tail, parent, notes, evaluated)
             if EAGER:
                 forget_dead(frontier, start, tail, count_before, cand, cand_at, cand_tail, cand_meta, notes)
@@ -141,7 +147,7 @@ def same_rows(a, a_start, a_length, b, b_start, b_length):
     return True
 
 
-def examine(rows, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, seen):
+def examine(rows, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, seen, edges):
     """Check the steps of a batch, and compute the fingerprint of the state after each.
 
     The fingerprints replace the hashes in `cand_tail`. A step that changes nothing gets 0.
@@ -151,8 +157,13 @@ def examine(rows, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, 
         at = cand_at[k]
         length = cand_at[k + 1] - at
         meta = cand_meta[k]
-        parent = meta >> 32
+        parent = meta >> 40
+        if GRAPH and length == 0:
+            cand_tail[k] = np.uint64(0)
+            add_edge(edges, notes, meta, cand_tail[k])
+            continue
         enabled[meta & 255] += 1
+        notes[GENERATED] += 1
         start = offsets[parent]
         before = offsets[parent + 1] - start
         same = same_rows(rows, start, before, cand, at, length)
@@ -170,6 +181,15 @@ def examine(rows, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, 
             cand_tail[k] = np.uint64(0)
         else:
             cand_tail[k] = print_of(cand, at, length - FIXED_WORDS, cand_tail[k])
+            if GRAPH:
+                add_edge(edges, notes, meta, cand_tail[k])
+
+
+def add_edge(edges, notes, meta, mark):
+    """Note a step for the graph."""
+    edges[notes[EDGES]] = meta
+    edges[notes[EDGES] + 1] = mark
+    notes[EDGES] += 2
 
 
 def read_ahead(prints, low, high, table, shards, shard_size):
@@ -218,7 +238,7 @@ def keep_unknown(cand, cand_at, cand_tail, cand_meta, found, found_at, found_pri
 
 def expand(
     frontier, offsets, low, high, cand, cand_at, cand_tail, cand_meta, found, found_at, found_print, found_meta, recent,
-    table, shards, shard_size, notes, evaluated, saved, enabled, seen,
+    table, shards, shard_size, notes, evaluated, saved, enabled, seen, edges,
 ):  # fmt: skip
     """Phase 1: generate and check the steps of the states low..high-1. Stops early at a state if the buffers are nearly full."""
     parent = low
@@ -229,15 +249,15 @@ def expand(
             notes[NEXT_PARENT] = parent
             return
         count = notes[ROWS]
-        if notes[FOUND] + count + 1 >= found_at.size or notes[FOUND_END] + notes[WORDS] + 64 >= found.size or (parent == first and notes[FULL] != 0):
+        crowded = notes[FOUND] + count + 1 >= found_at.size or notes[FOUND_END] + notes[WORDS] + 64 >= found.size
+        if crowded or (GRAPH and notes[EDGES] + 2 * count > edges.size) or (parent == first and notes[FULL] != 0):
             notes[NEXT_PARENT] = first
             notes[FULL] = 1
             for j in range(evaluated.size):
                 evaluated[j] = saved[j]
             return
         notes[FULL] = 0
-        notes[GENERATED] += count
-        examine(frontier, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, seen)
+        examine(frontier, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, seen, edges)
         if notes[UNDEFINED] != 0:
             return
         keep_unknown(cand, cand_at, cand_tail, cand_meta, found, found_at, found_print, found_meta, recent, table, shards, shard_size, notes)
@@ -277,14 +297,14 @@ def absorb(found, found_at, found_meta, accepted, count, low, children, position
                 for j in range(length):
                     found[end + j] = found[start + j]
             meta = found_meta[k]
-            children[(meta >> 32) - low] += 1
-            positions[kept] = (meta >> 8) & 65535
+            children[(meta >> 40) - low] += 1
+            positions[kept] = (meta >> 24) & 65535
             new[meta & 255] += 1
             found_at[kept + 1] = end + length
             kept += 1
             bad = check_state(found, end, length - FIXED_WORDS, notes, seen)
             if notes[UNDEFINED] != 0:
-                notes[NEXT_PARENT] = meta >> 32
+                notes[NEXT_PARENT] = meta >> 40
                 return
             if bad != NONE and notes[STATE_BAD] == NONE:
                 notes[STATE_BAD] = meta
@@ -299,7 +319,20 @@ def enter(rows, offsets, count, table, shards, shard_size, accepted, meta):
         tail = offsets[k + 1] - start - FIXED_WORDS
         mark = print_of(rows, start, tail, tail_hash_of(rows, start + FIXED_WORDS, tail))
         accepted[k] = insert_print(table, shard_of(mark, shards), shard_size, mark, extra_of(rows, start, tail), WIDE)
-        meta[k] = k << 8
+        meta[k] = k << 24
+
+
+def describe(rows, offsets, prints, truth, notes):
+    """For the graph: write the fingerprints of some states, and the truth of the temporal properties' predicates in them."""
+    at = 0
+    for k in range(prints.size):
+        start = offsets[k]
+        tail = offsets[k + 1] - start - FIXED_WORDS
+        prints[k] = print_of(rows, start, tail, tail_hash_of(rows, start + FIXED_WORDS, tail))
+        at = truth_of(rows, start, tail, notes, truth, at)
+        if notes[UNDEFINED] != 0:
+            notes[NEXT_PARENT] = k
+            return
 
 
 def seek_witnesses(seen, reached, depth):

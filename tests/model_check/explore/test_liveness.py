@@ -19,12 +19,12 @@ from ionian.report.check import console, print_result
 from model_check.behaviour import itf
 from model_check.behaviour.endless import instances
 from model_check.behaviour.fairness import Fairness
-from model_check.explore.contract import Options, Stopped
-from model_check.explore.liveness.check import check_liveness
+from model_check.explore.contract import Save
 from model_check.explore.liveness.graph import Graph
 from model_check.explore.liveness.lasso import unfair
 from model_check.explore.liveness.search import Path as Lasso
 from model_check.explore.liveness.search import Search
+from model_check.explore.native.state_graph import GraphExplorer
 from model_check.tla import export
 from spec.elections import Elections
 from spec.language import IonianError, Ordered, Protocol, Scope, SpecError, action, eventually, eventually_always, infinitely_often, leads_to, require
@@ -245,9 +245,22 @@ def test_a_premise_that_is_never_true_is_named_in_the_verdict() -> None:
 
 
 @pytest.mark.parametrize("engine", ["interpreter", "native"])
-def test_the_time_limit_also_ends_liveness(engine) -> None:
-    with pytest.raises(Stopped, match="time limit of 5 s"):
-        check_liveness(Clock(), Options(engine=engine, max_time=5), ("it_gets_late",), spent=6)
+def test_the_time_limit_also_ends_liveness(engine, monkeypatch) -> None:
+    monkeypatch.setattr("model_check.explore.liveness.check.time", SimpleNamespace(perf_counter=itertools.count(step=6000).__next__))
+    result = check(Clock(), engine=engine, max_time=5000)
+    assert (result.stopped, result.distinct_states, result.temporal) == ("time limit of 5000 s", 3, ())
+
+
+def test_safety_is_checked_to_the_end_if_the_graph_is_too_large(monkeypatch) -> None:
+    states = check(SMALL).distinct_states
+    monkeypatch.setattr(GraphExplorer, "reserve", lambda self: len(self.edges) << 60)
+    result = check(SMALL)
+    assert (result.stopped[:12], result.distinct_states, result.temporal) == ("memory limit", states, ())
+
+
+def test_a_saved_search_finds_the_same_lasso(tmp_path) -> None:
+    result = check(Weak(), save=Save(tmp_path))
+    assert (result.verdict, result.trace) == ("violated", check(Weak(), workers=2).trace)
 
 
 def test_unfair_is_not_ignored_in_silence() -> None:
@@ -280,6 +293,21 @@ def test_a_forgotten_comma_is_an_error_of_check_and_export(monkeypatch) -> None:
     for engine in (check, export):
         with pytest.raises(SpecError, match="with the comma"):
             engine(Clock())
+
+
+class Yesterday(Clock):
+    """A predicate has no value at first."""
+
+    @eventually
+    def it_was_early(self) -> bool:
+        """No hour comes before 0."""
+        return self.hour - 1 == 0
+
+
+@pytest.mark.parametrize("engine", ["interpreter", "native"])
+def test_a_predicate_without_a_value_is_an_error(engine) -> None:
+    with pytest.raises(SpecError, match="property `it_was_early` is undefined"):
+        check(Yesterday(), engine=engine)
 
 
 class Unborn(Clock, variant=True):
