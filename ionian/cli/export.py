@@ -37,7 +37,7 @@ def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, outpu
         abstract, _ = abstraction(protocol, mapping.name)
         if abstract.ir.name == name:
             raise IonianError(f"both specs are called {name}, and TLA+ needs two names; rename one of the classes")
-        texts[f"{abstract.ir.name}.tla"] = tla.export(abstract)[0]
+        texts[f"{abstract.ir.name}.tla"] = tla.abstract_module(abstract)
     try:
         output.mkdir(parents=True, exist_ok=True)
     except OSError as error:

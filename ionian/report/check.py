@@ -104,8 +104,7 @@ def print_result(out: Console, result: Result, *, full: bool = False, stats: boo
     """
     print_origin(out, result.origin)
     put(out, _searched(result), 0, style="dim")
-    for warning in result.warnings:
-        put(out, f"warning: {warning}", 0, style="yellow")
+    print_warnings(out, result)
     if stats:
         _print_coverage(out, result)
         _print_constraints(out, result)
@@ -145,9 +144,7 @@ def _searched(result: Result) -> str:
         found.append(f"{number(result.scope_ends)} of them {'end' if result.scope_ends > 1 else 'ends'} only because of the scope")
     if result.endless_ends:
         found.append(f"{counted(result.endless_ends, 'endless run')} not judged, because the scope ends {'it' if result.endless_ends == 1 else 'them'}")
-    found += reductions(result.symmetry, result.eager)
-    if result.ignored:
-        found.append(f"unread history ignored ({', '.join(result.ignored)})")
+    found += reductions(result)
     if bounds.max_depth is not None:
         found.append(f"at most {bounds.max_depth} steps deep")
     if bounds.constraints:
@@ -163,9 +160,16 @@ def _searched(result: Result) -> str:
     return ", ".join([*found, duration(result.compile_seconds + result.seconds)])
 
 
-def reductions(symmetry: bool, eager: bool) -> list[str]:
+def reductions(result: Result) -> list[str]:
     """The reductions that were used, in words."""
-    return ["symmetry reduction"] * symmetry + ["partial-order reduction, dead messages dropped"] * eager
+    history = [f"unread history ignored ({', '.join(result.ignored)})"] if result.ignored else []
+    return ["symmetry reduction"] * result.symmetry + ["partial-order reduction, dead messages dropped"] * result.eager + history
+
+
+def print_warnings(out: Console, result: Figures) -> None:
+    """Print the warnings of a search or of random walks."""
+    for warning in result.warnings:
+        put(out, f"warning: {warning}", 0, style="yellow")
 
 
 def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:
@@ -317,7 +321,8 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
     print_origin(out, result.origin)
     depth = "" if result.bounds.max_depth is None else f", at most {result.bounds.max_depth} steps deep"
     compared = f"{counted(result.distinct_states, 'state')}, {counted(result.transitions, 'step')} compared with {result.abstract}"
-    put(out, ", ".join([compared, *reductions(result.symmetry, result.eager), duration(result.seconds)]) + depth, 0, style="dim")
+    put(out, ", ".join([compared, *reductions(result), duration(result.seconds)]) + depth, 0, style="dim")
+    print_warnings(out, result)
     if stats:
         put(out, f"{result.engine} engine, mapping `{result.mapping}`, depth {result.depth}", 0)
     out.print()
@@ -339,6 +344,7 @@ def print_simulation(out: Console, result: Simulation, *, full: bool = False, st
     print_origin(out, result.origin)
     walked = f"{counted(result.walks, 'walk')}, {counted(result.steps, 'step')}, {counted(result.distinct_states, 'state')}"
     put(out, f"{walked}, seed {result.seed}, {duration(result.compile_seconds + result.seconds)}", 0, style="dim")
+    print_warnings(out, result)
     if stats:
         _print_coverage(out, result)
     where = {"violated": f"{result.property} in walk {result.walks}; a shorter run may exist", "inconclusive": f"stopped: {result.stopped}"}

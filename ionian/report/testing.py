@@ -16,15 +16,16 @@ def assert_holds(spec: Protocol | type[Protocol], scope: Scope | None = None, *,
     """Check a protocol (a class at a scope, or an instance) and return the result.
 
     `options` are those of `check`. Raises AssertionError with the whole report if a property is violated, if the search did not finish, or if the
-    search reached too little: a witness was not reached, an action was never possible because of the scope, or the first condition of a
-    `@leads_to` was never true. `unreached` names those for which this is fine.
+    search reached too little: a witness was not reached, an action was never possible because of the scope, the first condition of a
+    `@leads_to` was never true, or unread history ended a run before a violation. `unreached` names those for which this is fine.
     """
     __tracebackhide__ = True
     protocol = spec(scope) if isinstance(spec, type) else spec
     result = check(protocol, **options)
     missed = [name for gap in gaps(result) for name in gap.names if name not in unreached]
     if result.verdict != "holds" or missed:
-        found = result.verdict if result.verdict != "holds" else f"never reached {', '.join(missed)}. Raise the scope, or allow it: unreached={missed}"
+        what = "the scope hides runs that matter to" if result.needs_history in missed else "never reached"
+        found = result.verdict if result.verdict != "holds" else f"{what} {', '.join(missed)}. Raise the scope, or allow it: unreached={missed}"
         text = io.StringIO()
         print_result(console(text), result)
         raise AssertionError(f"{protocol!r}: {found}\n\n{text.getvalue()}")

@@ -1,61 +1,146 @@
-"""Finds the history variables that a search can ignore, so that they do not multiply its states.
+"""Takes unread history variables out of a protocol, so that they do not multiply the states of a search.
 
-No guard reads a history variable. So two states that differ only in one have the same steps, and only a property can tell them apart. There are
-two exceptions. An update such as `self.count + 1` may leave the scope, or have no value: then the variable decides about a step after all. And
-fairness counts a step that changes only history, so temporal properties need all variables.
+No guard and no other variable reads history. So if no checked property reads a history variable either, a search can run the protocol *without* it:
+without the variable, and without the statements that update it. The engines and the export to TLA+ get this smaller protocol, and know nothing more.
+
+**No behaviour is lost.** Each behaviour of the whole protocol is one of the smaller protocol, step by step. The smaller one may have more, because
+`self.count += 1` no longer ends at the edge of the scope. So a property that holds there also holds with the history, however long that grows.
+
+**A counterexample gets its history back** (`with_history`): CPython takes the same steps in the whole protocol. This fails if the history leaves the
+scope on the way. Perhaps the author means that bound ("at most two crashes"), perhaps not. So `model_check/explore/check.py` searches again with
+all history. If nothing is violated then, the verdict says which property needs the bound.
+
+**Fairness** is that of the smaller protocol: a step that changes only ignored history is a stutter. TLA+ has the same rule for auxiliary variables
+(Lamport and Merz, "Auxiliary variables in TLA+", 2017). A loop is repeated until its history repeats, too.
+
+**What is given up.** The updates of ignored history are not evaluated, so a search does not notice if one has no value.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+import ast
+import copy
+import itertools
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any
 
-from spec.language import ir
-
-
-def unread_history(protocol: ir.ProtocolIR, properties: Iterable[ir.Property]) -> dict[str, str]:
-    """The history variables on which these properties do not depend. Each has the reason why it must be kept; empty if it can be ignored."""
-    checked = tuple(properties)
-    history = [v.name for v in protocol.variables if v.kind == "history"]
-    flows = [flow for action in protocol.actions for flow in _flows(action.body, {}, set())] if history else []
-    read = _sources(_reads(checked, {}), flows)
-    deciding = _sources({_STEP, *(v.name for v in protocol.variables if v.kind != "history")}, flows)
-    temporal = "liveness needs all variables" if any(p.kind in ir.TEMPORAL for p in checked) else ""
-    return {name: "an update that reads it may leave the scope or have no value" if name in deciding else temporal for name in history if name not in read}
+from model_check.behaviour.effects import writes
+from model_check.behaviour.evaluation import guarded
+from model_check.behaviour.trace import Origin, Trace
+from spec.language import Protocol, State, Step, ir
+from spec.language.source import Source
 
 
-_STEP = ""
-"""Stands for the outcome of a step, among the names of variables: whether it is enabled, leaves the scope, or has no value."""
+def unread_history(protocol: ir.ProtocolIR, *checked: ir.Property | ir.Refinement) -> tuple[str, ...]:
+    """The history variables on which neither these properties and mappings depend, nor any other variable or guard."""
+    needed = {v.name for v in protocol.variables if v.kind != "history"}.union(*map(_needs, checked))
+    if len(needed) in (0, len(protocol.variables)):
+        return ()
+    statements = [found for action in protocol.actions for found in _statements(action.body, {})]
+    while more := {name for statement, read in statements if read - needed and _matters(statement, needed) for name in read}:
+        needed |= more
+    return tuple(v.name for v in protocol.variables if v.name not in needed)
 
 
-def _sources(targets: set[str], flows: list[tuple[set[str], str]]) -> set[str]:
-    """The targets, and all variables that flow into them."""
-    while more := {source for sources, target in flows if target in targets for source in sources} - targets:
-        targets = targets | more
-    return targets
+def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
+    """The protocol without some of its `unread_history`, and without the properties that read it."""
+    if not ignored:
+        return protocol
+    cls, whole = type(protocol), protocol.ir
+    statements = (found for action in (whole.init, *whole.actions) for found in _statements(action.body, {}))
+    places = {s.place for s, read in statements if not read.isdisjoint(ignored) or getattr(s, "variable", "") in ignored}
+    smaller = replace(
+        whole,
+        variables=tuple(v for v in whole.variables if v.name not in ignored),
+        init=_without(whole.init, places),
+        actions=_without(whole.actions, places),
+        properties=tuple(p for p in whole.properties if _needs(p).isdisjoint(ignored)),
+    )
+    methods = [_methods(owner, places) for owner in cls.__mro__ if issubclass(owner, Protocol) and owner is not Protocol]
+    derived: type[Protocol] = type(cls.__name__, (*methods, cls), {"__module__": cls.__module__, "ir": smaller})
+    return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
 
 
-def _reads(nodes: tuple[object, ...], names: dict[str, set[str]]) -> set[str]:
-    """The variables that some nodes read, also through local names."""
-    found: set[str] = set()
-    for item in ir.walk_all(nodes):
-        found |= {item.variable} if isinstance(item, ir.Read) else names.get(item.name, set()) if isinstance(item, ir.Name) else set()
-    return found
+def projected(state: State, smaller: Protocol) -> State:
+    """The part of a state that a protocol without history has."""
+    names = tuple(v.name for v in smaller.ir.variables)
+    return State(names, tuple(getattr(state, name) for name in names))
 
 
-def _flows(body: tuple[ir.Statement, ...], names: dict[str, set[str]], around: set[str]) -> Iterator[tuple[set[str], str]]:
-    """Pairs of some variables and a variable that depends on them. `around` has those that decide whether the statements run."""
+def with_history(protocol: Protocol, trace: Trace, prefix: Trace | None = None) -> Trace | None:
+    """The steps of a trace in the whole protocol, after a prefix if there is one. None if the history leaves the scope."""
+    if prefix is None:
+        with guarded(protocol, "init", None):
+            initial = next((s for s in protocol.initial_states() if set(trace.initial.items()) <= set(s.items())), None)
+        if initial is None:
+            return None
+        prefix = Trace(trace.origin, initial)
+    state, steps = prefix.states[-1], list(prefix.steps)
+    wanted: list[tuple[int, Step]] = list(enumerate(step for step, _ in trace.steps))
+    loop, met = trace.loop, dict[tuple[int, State], int]()
+    for position, step in itertools.chain(wanted, () if loop is None else itertools.cycle(wanted[loop:])):
+        if met.setdefault((position, state), len(steps)) < len(steps):
+            loop = met[position, state]
+            break
+        with guarded(protocol, step, state):
+            after = protocol.attempt(state, step)
+        if after is None:
+            return None
+        steps.append((step, state := after))
+    return Trace(Origin.of(protocol), prefix.initial, tuple(steps), trace.violates, loop)
+
+
+def _needs(node: object) -> set[str]:
+    """The variables that a property, a mapping or an expression reads."""
+    parts = tuple(value for _, value in node.assignments) if isinstance(node, ir.Refinement) else (node,)
+    return {item.variable for item in ir.walk_all(parts) if isinstance(item, ir.Read)}
+
+
+def _statements(body: tuple[ir.Statement, ...], names: dict[str, set[str]]) -> Iterator[tuple[ir.Statement, set[str]]]:
+    """All statements, also inner ones. Each has the variables that its own expressions read, directly or through local `names`."""
     for statement in body:
-        parts = ir.children(statement)
-        own = tuple(part for part in parts if not isinstance(part, ir.Statement))
-        sources = around | _reads(own, names)
-        if isinstance(statement, ir.Require) or ir.may_leave_scope(*own) or ir.may_lack_value(*own):
-            yield sources, _STEP
-        match statement:
-            case ir.Let(name=name):
-                names[name] = names.get(name, set()) | sources
-            case ir.Store(variable=variable) | ir.Insert(variable=variable) | ir.Remove(variable=variable):
-                yield sources, variable
-            case ir.Perform(procedure=procedure, arguments=arguments):
-                yield from _flows(procedure.body, {p: _reads((a,), names) for (p, _), a in zip(procedure.parameters, arguments, strict=True)}, around)
-            case _:
-                yield from _flows(tuple(part for part in parts if isinstance(part, ir.Statement)), names, sources)
+        own = [part for part in ir.children(statement) if isinstance(part, ir.Expr)]
+        used = (item.name for part in own for item in ir.walk(part, into_helpers=False) if isinstance(item, ir.Name))
+        read = set[str]().union(*map(_needs, own), *(names.get(name, ()) for name in used))
+        yield statement, read
+        if isinstance(statement, ir.Let):
+            names[statement.name] = read
+        elif isinstance(statement, ir.Perform):
+            yield from _statements(statement.procedure.body, {})
+        else:
+            yield from _statements(tuple(part for part in ir.children(statement) if isinstance(part, ir.Statement)), names)
+
+
+def _matters(statement: ir.Statement, needed: set[str]) -> bool:
+    """Whether a statement, or one within it, is a guard or changes a needed variable."""
+    return any(isinstance(item, ir.Require) for item in ir.walk(statement)) or any(name in needed for name, _ in writes([statement]))
+
+
+def _without(node: Any, places: set[ir.Place]) -> Any:
+    """A part of the IR without the statements at some places."""
+    match node:
+        case tuple():
+            return tuple(_without(item, places) for item in node if item.place not in places)
+        case ir.Action() | ir.Procedure() | ir.ForEach():
+            return replace(node, body=_without(node.body, places))
+        case ir.If():
+            return replace(node, then=_without(node.then, places), otherwise=_without(node.otherwise, places))
+        case ir.Perform():
+            return replace(node, procedure=_without(node.procedure, places))
+    return node
+
+
+def _methods(owner: type[Protocol], places: set[ir.Place]) -> Any:
+    """The same for CPython: a plain class with the methods of a spec's class, in which `pass` replaces these statements."""
+    source, tree = Source.of(owner), copy.deepcopy(owner.syntax_tree)
+    tree.bases, tree.keywords, tree.body = [], [], [item for item in tree.body if isinstance(item, ast.FunctionDef)] or [ast.Pass()]
+    for block in (block for node in ast.walk(tree) if isinstance(node, ast.stmt) for block in (getattr(node, "body", []), getattr(node, "orelse", []))):
+        for i, statement in enumerate(block):
+            # The place of an assignment is that of its target, which may stand in parentheses.
+            starts = [statement, *(part for part in ast.iter_child_nodes(statement) if isinstance(part, ast.expr))]
+            if not places.isdisjoint(map(source.place, starts)):
+                block[i] = ast.Pass()
+    made: dict[str, Any] = {}
+    exec(compile(ast.fix_missing_locations(ast.Module([tree], [])), source.file, "exec"), source.names, made)
+    return made[tree.name]

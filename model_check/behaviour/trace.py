@@ -112,17 +112,16 @@ def quorum_texts(protocol: Protocol) -> tuple[tuple[str, str], ...]:
     return tuple(found)
 
 
-def replay_path(protocol: Protocol, path: Sequence[int], prefix: Trace | None = None, seen: Callable[[State], State] = lambda state: state) -> Trace:
-    """The trace for the path of a search (see `Violation`). After a prefix, path[0] stands for the prefix's last state.
+def replay_path(protocol: Protocol, path: Sequence[int], starts: Sequence[State] | None = None, seen: Callable[[State], State] = lambda state: state) -> Trace:
+    """The trace for the path of a search (see `Violation`). It begins at one of `starts`, by default the initial states.
 
     `seen` turns a state into the one that the search used, without dead messages. The positions in the path refer to its steps. Raises
     IonianError if there is no such step: then an engine and CPython disagree.
     """
-    starts = protocol.initial_states() if prefix is None else [prefix.states[-1]]
+    starts = starts or protocol.initial_states()
     if not path or not 0 <= path[0] < len(starts):
         raise IonianError(f"internal error: path {list(path)} starts at none of the {len(starts)} initial states; please report it with the command")
-    initial = starts[path[0]] if prefix is None else prefix.initial
-    steps = [] if prefix is None else list(prefix.steps)
+    steps = []
     state, shown = starts[path[0]], seen(starts[path[0]])
     for number, position in enumerate(path[1:], start=1):
         enabled = list(successors(protocol, shown))
@@ -131,7 +130,7 @@ def replay_path(protocol: Protocol, path: Sequence[int], prefix: Trace | None = 
         step, shown = enabled[position][0], seen(enabled[position][1])
         state = protocol.step(state, step)
         steps.append((step, state))
-    return Trace(Origin.of(protocol), initial, tuple(steps))
+    return Trace(Origin.of(protocol), starts[path[0]], tuple(steps))
 
 
 def first_wrong_step(protocol: Protocol, trace: Trace) -> str:

@@ -21,7 +21,7 @@ class Gap:
 
 
 def gaps(result: Result) -> list[Gap]:
-    """The actions that only the scope made impossible, the witnesses that were not reached, and each `@leads_to` that never applied."""
+    """Actions that only the scope made impossible, witnesses not reached, each `@leads_to` that never applied, and a property that needs a bound."""
     actions = tuple(name for name, count in result.coverage.items() if not count.enabled and name in result.left_scope)
     witnesses = tuple(name for name, depth in result.witnesses.items() if depth is None)
     # If no step left the scope, more elements of any sort may help. In a bounded search, the bounds are the likelier cause.
@@ -30,6 +30,7 @@ def gaps(result: Result) -> list[Gap]:
         Gap("never possible in this scope", actions, _options(result, set(actions))),
         Gap("never reached", witnesses, larger),
         Gap("first condition never true", result.vacuous, larger),
+        Gap("violated beyond the scope of unread history", (result.needs_history,) if result.needs_history else (), ()),
     ]
     return [gap for gap in found if gap.names]
 

@@ -185,8 +185,6 @@ class _Search:
         if state in self.seen:
             return state
         images = (permute(state, mapping) for mapping in self.images)
-        if self.reduction.ignored:
-            images = (self.reduction.forget(image) for image in images)
         return next((image for image in images if image in self.seen), None)
 
     def roots(self) -> list[_Node]:
@@ -238,7 +236,7 @@ class _Search:
     def taken(self, state: State) -> Iterator[tuple[int, str, State]]:
         """The steps of a state that the search takes: position, action, state after."""
         enabled = self.enabled(state)
-        if self.reduction.sent or self.reduction.ignored:
+        if self.reduction.sent:
             every = [(position, action, self.reduction.forget(after)) for position, action, after in enabled]
             enabled = iter(next(([step] for step in every if only_sends(self.reduction.sent, state, step[2])), every))
         return enabled

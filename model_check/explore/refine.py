@@ -6,12 +6,11 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Any
 
-from model_check.behaviour.trace import Trace, replay_path
+from model_check.behaviour.trace import Trace
 from model_check.behaviour.verdict import EngineError
-from model_check.explore.check import Result, check_options, explorer_of, figures_of
-from model_check.explore.contract import Options, Outcome, Progress, Save, interruptible
+from model_check.explore.check import Result, search
+from model_check.explore.contract import Options, Progress, Save
 from model_check.explore.interpreter import RefinementMapping
-from model_check.explore.reduction.messages import MessageReduction
 from spec.language import IonianError, Protocol, State, ir
 
 
@@ -34,9 +33,9 @@ class RefinementResult(Result):
 
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
-        asked = ("abstract", "mapping", "engine", "symmetry", "eager")
+        asked = ("abstract", "mapping", "engine", "symmetry", "eager", "ignored")
         figures = ("distinct_states", "transitions", "depth", "seconds", "compile_seconds")
-        return self.select(*asked, "verdict", "stopped", *figures, "trace", "images", max_depth=self.bounds.max_depth)
+        return self.select(*asked, "verdict", "stopped", *figures, "trace", "images", "warnings", max_depth=self.bounds.max_depth)
 
 
 def mapping_to(protocol: type[Protocol], abstract: type[Protocol]) -> ir.Refinement:
@@ -90,16 +89,9 @@ def refine(
         refinement=mapping.name,
         progress=progress,
     )
-    check_options(protocol, options)
+    result = RefinementResult(**vars(search(protocol, options, on)), abstract=abstract.ir.name, mapping=mapping.name)
     judge = RefinementMapping(protocol, mapping.name)
-    wrong_start = next((i for i, s in enumerate(protocol.initial_states()) if not judge.allows_initially(s)), None)
-    outcome = interruptible(lambda: explorer_of(engine, on)(protocol, options), Outcome())
-    result = RefinementResult(**figures_of(protocol, options, outcome), abstract=abstract.ir.name, mapping=mapping.name)
-    trace: Trace | None = None
-    if wrong_start is not None:
-        trace = replay_path(protocol, (wrong_start,))
-    elif outcome.violation is not None:
-        trace = replay_path(protocol, outcome.violation.path, seen=MessageReduction(protocol, options).forget)
+    trace = next((Trace(result.origin, s) for s in protocol.initial_states() if not judge.allows_initially(s)), result.trace)
     if trace is not None:
         result.trace, result.images = replace(trace, violates=mapping.name), refused_images(protocol, mapping.name, trace)
         if not result.images:

@@ -9,6 +9,6 @@ condition as a guard. TLC evaluates conjunctions from the left, so an expression
 behind that guard. What TLA+ cannot say is rejected, never approximated.
 """
 
-from model_check.tla.export import export
+from model_check.tla.export import abstract_module, export
 
-__all__ = ["export"]
+__all__ = ["abstract_module", "export"]

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from model_check.behaviour.history import unread_history
+from model_check.behaviour.history import unread_history, without_history
 from model_check.tla.comments import block, prose
-from model_check.tla.layout import filled, hang
 from model_check.tla.module import Module
-from model_check.tla.names import fresh
 from spec.language import Protocol, ir
 from spec.language.types import SortType
 from spec.quorums import symmetric
@@ -18,20 +16,26 @@ def export(protocol: Protocol, symmetry: bool = False, mapping: ir.Refinement | 
     """The text of the module and of the configuration, for `<name>.tla` and `<name>.cfg`.
 
     With `symmetry`, TLC counts states up to permutations of the elements of unordered sorts. With a refinement mapping, TLC checks that every
-    behaviour is one of the abstract protocol. That protocol is `search.abstraction`, and its module must be exported, too.
+    behaviour is one of the abstract protocol. `abstract_module` has the module of that one.
 
     Raises SpecError if the protocol uses something that TLA+ cannot express.
     """
-    module = Module(protocol, mapping)
+    ignored = unread_history(protocol.ir, *protocol.ir.properties, *([mapping] if mapping else []))
+    module = Module(without_history(protocol, ignored), mapping)
     if module.abstract is not None:
         # Write the abstract module first: this shows what it needs from the present one.
         _module(module.abstract, False, [])
     refinement = module.refinement()
-    text = _module(module, symmetry, refinement[:-1])
+    text = _module(module, symmetry, refinement[:-1], ignored)
     return text, _configuration(module, symmetry, refinement[-1:])
 
 
-def _module(module: Module, symmetry: bool, refinement: list[str]) -> str:
+def abstract_module(abstract: Protocol) -> str:
+    """The module of a protocol that another one refines. It has all history, because the mapping gives a value to each variable."""
+    return _module(Module(abstract), False, [])
+
+
+def _module(module: Module, symmetry: bool, refinement: list[str], ignored: tuple[str, ...] = ()) -> str:
     protocol = module.ir
     init = module.init()
     actions = [module.action(a) for a in protocol.actions]
@@ -39,7 +43,7 @@ def _module(module: Module, symmetry: bool, refinement: list[str]) -> str:
     following = module.next()
     # These parts come last, because only now is it known what they must define.
     opening = [module.library_text(), module.constants(), module.values(), module.variables()]
-    parts = [_header(module), *("\n".join(section).strip() for section in opening if section)]
+    parts = [_header(module, ignored), *("\n".join(section).strip() for section in opening if section)]
     if module.helpers:
         parts += [_rule("Helpers"), *module.helpers]
     parts += [_rule("Behaviours"), init, *actions, *following, "Spec == Init /\\ [][Next]_vars", *module.fairness()]
@@ -47,9 +51,6 @@ def _module(module: Module, symmetry: bool, refinement: list[str]) -> str:
         found = [properties[p.name] for p in protocol.of_kind(kind)]
         parts += [_rule(title), *found] if found else []
     parts += [_rule("Refinement: every behaviour is one of the abstract protocol's"), *refinement] if refinement else []
-    if ignored := _ignored_history(module):
-        view = hang(f"{_view(module)} == <<", filled([v.name for v in protocol.variables if v.name not in ignored]), ">>")
-        parts += [_rule("History that no property reads does not tell states apart"), "\n".join(view.lines)]
     sorts = permuted(module) if symmetry else []
     if sorts:
         parts += [_rule("Symmetry"), "Symmetry == " + " \\cup ".join(f"Permutations({s.name})" for s in sorts)]
@@ -65,7 +66,7 @@ _KINDS = {
 }
 
 
-def _header(module: Module) -> str:
+def _header(module: Module, ignored: tuple[str, ...]) -> str:
     protocol, found = module.protocol, module.ir
     title = f" MODULE {found.name} "
     side = "-" * ((_LINE - len(title)) // 2)
@@ -73,6 +74,7 @@ def _header(module: Module) -> str:
     lines = [f"{side}{title}{side}", *block(prose(found.doc)), "\\*"]
     lines.append(f"\\* Written by `ionian export tla` from the executable specification; the configuration has the scope {scope}.")
     lines.append("\\* An action that would leave the scope is not enabled.")
+    lines += [f"\\* No property reads the history variable {name}. It is left out, so it ends no run at the edge of the scope." for name in ignored]
     lines += [f'\\* The rule "{name}" is removed.' for rule, name in found.rules if rule in protocol.without]
     return "\n".join([*lines, "", "EXTENDS Integers, Sequences, FiniteSets, TLC"])
 
@@ -94,15 +96,6 @@ def permuted(module: Module) -> list[SortType]:
     context = module.protocol.context
     sorts = [s for s in module.sorts if not s.ordered and context.sizes[s.cls] > 1]
     return [s for s in sorts if symmetric(context.quorums[s.cls], context.sizes[s.cls])]
-
-
-def _ignored_history(module: Module) -> tuple[str, ...]:
-    """The history variables that TLC may leave out when it compares states."""
-    return () if module.mapping else tuple(name for name, kept in unread_history(module.ir, module.ir.properties).items() if not kept)
-
-
-def _view(module: Module) -> str:
-    return fresh("View", module.globals)
 
 
 def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
@@ -127,7 +120,6 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
     lines = [f"SPECIFICATION {'FairSpec' if fair else 'Spec'}", *(["", "CONSTANTS", *lines] if lines else [])]
     lines += ["", "INVARIANT TypeOK", *(f"INVARIANT {p.name}" for p in module.ir.of_kind("invariant"))]
     lines += [f"PROPERTY {name}" for name in (*(p.name for p in module.ir.of_kind("action_property")), *endless, *refined)]
-    lines += ["", f"VIEW {_view(module)}"] if _ignored_history(module) else []
     lines += ["", "SYMMETRY Symmetry"] if symmetry and permuted(module) else []
     return "\n".join([*lines, *_optional(module.ir)]) + "\n"
 

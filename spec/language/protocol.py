@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import functools
 import itertools
 import re
@@ -15,6 +16,7 @@ from spec.language import ir as tree
 from spec.language.context import Context, QuorumSystem, Scope, activate, active
 from spec.language.errors import NotEnabled, ScopeError, SpecError, did_you_mean, short_path
 from spec.language.parser import parse_protocol
+from spec.language.source import Source
 from spec.language.types import SortType, elements_of
 from spec.language.values import ChannelSlot, Map, Seq, quorums, rule_id, show, sort_key, subsets
 from spec.quorums import majorities
@@ -184,6 +186,8 @@ class Protocol:
     """
 
     ir: ClassVar[tree.ProtocolIR]
+    syntax_tree: ClassVar[ast.ClassDef]
+    """The definition of the class as it was loaded. Its file may change later."""
     default_scope: ClassVar[Scope | None] = None
     default_reductions: ClassVar[frozenset[str]] = frozenset()
     """The reductions that the command line uses unless told otherwise: `symmetry`, `eager`, both or neither."""
@@ -202,8 +206,11 @@ class Protocol:
     """Whether the class may replace the actions of its base class: `class Careless(Raft, variant=True)`."""
 
     def __init_subclass__(cls, variant: bool = False) -> None:
+        if isinstance(vars(cls).get("ir"), tree.ProtocolIR):
+            return  # derived from a spec by a program
         cls.is_variant = variant
         cls.ir = parse_protocol(cls, Protocol)
+        cls.syntax_tree = Source.of(cls).class_tree(cls.__name__)
         for name, _ in cls.ir.constants:
             if name in cls.sort_names():
                 raise cls.ir.place.error(f"the scope would have a sort and a constant called `{name}`; rename one of the two")

@@ -16,6 +16,7 @@ from ionian import Result, check
 from ionian.cli.export import export as export_command
 from ionian.cli.main import run
 from model_check.behaviour.evaluation import abstraction
+from model_check.behaviour.history import without_history
 from model_check.behaviour.specs import SHIPPED, find_protocol
 from model_check.explore.check import explorer_of
 from model_check.explore.contract import Options
@@ -104,8 +105,8 @@ def agrees_on_properties(entry: Entry, engine: str) -> None:
             assert [steps(result), steps(named)] == [entry.steps, entry.steps]
     if entry.distinct_states is not None:
         # TLC counts without properties, but ignores the same history as with them.
-        options = Options(symmetry=entry.symmetry, constraints=tuple(entry.constraints), properties=(), ignored=result.ignored)
-        whole = result if entry.verdict == "holds" else explorer_of(engine)(entry.protocol(), options)
+        options = Options(symmetry=entry.symmetry, constraints=tuple(entry.constraints), properties=())
+        whole = result if entry.verdict == "holds" else explorer_of(engine)(without_history(entry.protocol(), result.ignored), options)
         assert (whole.distinct_states, whole.depth) == (entry.distinct_states, entry.depth)
 
 

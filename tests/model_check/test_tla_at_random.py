@@ -16,6 +16,7 @@ sys.path.insert(0, str(Path(__file__).parent / "explore" / "native"))
 sys.path.insert(0, str(Path(__file__).parent / "bounded"))
 from agreement import UNDEFINED, steps
 from random_counting import Counting
+from random_history import pairs
 from random_liveness import Endless, make_fair
 from random_protocols import Generator, at_scope
 from spec_files import load
@@ -93,6 +94,13 @@ def test_tlc_agrees(loose: bool, tmp_path: Path) -> None:
 def test_tlc_agrees_on_numbers_queues_and_channels(tmp_path: Path) -> None:
     for protocol, expected in islice(protocols(False, tmp_path, Counting), 40):
         agree(protocol, expected)
+
+
+@pytest.mark.long
+def test_tlc_agrees_without_unread_history(tmp_path: Path) -> None:
+    results = ((protocol, check(protocol, engine="interpreter")) for _, protocol in pairs(range(300), tmp_path))
+    for protocol, result in islice(((p, r) for p, r in results if r.verdict == "holds" and r.ignored and r.depth > 1), 10):
+        agree(protocol, result)
 
 
 def test_a_wrong_end_of_the_scope_is_noticed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -16,9 +16,10 @@ from dataclasses import asdict, dataclass, field, fields, replace
 from pathlib import Path
 
 from model_check.behaviour.evaluation import abstraction
+from model_check.behaviour.history import unread_history, without_history
 from model_check.behaviour.specs import find_protocol
 from model_check.explore.refine import mapping_to
-from model_check.tla import export
+from model_check.tla import abstract_module, export
 from spec.language import Protocol, Scope, ir
 from spec.quorums import explicit
 
@@ -109,7 +110,7 @@ def _run(protocol: Protocol, properties: bool, symmetry: bool, constraints: list
         Path(folder, f"{name}.cfg").write_text(configuration, encoding="utf-8")
         if mapping is not None:
             abstract, _ = abstraction(protocol, mapping.name)
-            Path(folder, f"{abstract.ir.name}.tla").write_text(export(abstract)[0], encoding="utf-8")
+            Path(folder, f"{abstract.ir.name}.tla").write_text(abstract_module(abstract), encoding="utf-8")
         command = ["java", "-XX:+UseParallelGC", "-cp", os.environ[JAR], "tlc2.TLC", "-workers", "1", "-noGenerateSpecTE"]
         # `-deadlock` turns the check for deadlocks off.
         command += [] if properties else ["-deadlock"]
@@ -158,7 +159,11 @@ def judge(
 
 def ask(entry: Entry) -> Found:
     """What TLC finds for an entry."""
-    return judge(entry.protocol(), entry.symmetry, entry.constraints, entry.distinct_states is not None, entry.mapping(), entry.unfair)
+    protocol = entry.protocol()
+    if mapping := entry.mapping():
+        # `ionian refine` checks no property, so it needs less history than the export.
+        protocol = without_history(protocol, unread_history(protocol.ir, mapping))
+    return judge(protocol, entry.symmetry, entry.constraints, entry.distinct_states is not None, mapping, entry.unfair)
 
 
 def main(words: list[str]) -> None:

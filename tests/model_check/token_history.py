@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from spec.language import History, Map, Option, Ordered, Protocol, Scope, Set, Sort, action, invariant, record
+from spec.language import History, Map, Option, Ordered, Position, Protocol, Scope, Seq, Set, Sort, action, eventually, invariant, record, refines, require
 
 
 class Node(Sort):
@@ -62,7 +62,7 @@ class Token(Protocol):
 
 
 class Counted(Token):
-    """The count ends the behaviours at the edge of the scope."""
+    """The count would end the behaviours at the edge of the scope."""
 
     again: History[Count]
 
@@ -77,3 +77,102 @@ class Counted(Token):
         super().give(n)
         if self.origin == n:
             self.again = self.again + 1
+
+
+class Floor(Ordered):
+    """A floor of a house."""
+
+
+class Index(Position):
+    """A position in the log."""
+
+
+class Lift(Protocol):
+    """A lift that must go up, but may also go down."""
+
+    default_scope = Scope(floor=3)
+    weakly_fair = ("up",)
+
+    floor: Floor
+
+    def init(self) -> None:
+        """It is at the bottom."""
+        self.floor = Floor(0)
+
+    @action
+    def up(self) -> None:
+        """One floor up."""
+        require(self.floor < max(Floor))
+        self.floor += 1
+
+    @action
+    def down(self) -> None:
+        """One floor down."""
+        require(self.floor > 0)
+        self.floor -= 1
+
+    @invariant
+    def stays_low(self) -> bool:
+        """False with four floors."""
+        return int(self.floor) < 3
+
+    @eventually
+    def starts(self) -> bool:
+        """True."""
+        return self.floor == 1
+
+    @eventually
+    def arrives(self) -> bool:
+        """False with three floors."""
+        return self.floor == max(Floor)
+
+
+class BlinkingLift(Lift):
+    """Its history repeats after two rides up."""
+
+    odd: History[bool]
+
+    def init(self) -> None:
+        """No rides yet."""
+        super().init()
+        self.odd = False
+
+    @action
+    def up(self) -> None:
+        """One more ride."""
+        super().up()
+        self.odd = not self.odd
+
+
+class LoggedLift(Lift):
+    """It records its rides up, and counts them against its rides down."""
+
+    default_scope = Scope(floor=3, index=2)
+
+    log: History[Seq[Index, Floor]]
+    balance: History[Floor]
+
+    def init(self) -> None:
+        """No rides yet."""
+        super().init()
+        self.log = Seq.empty(Index)
+        self.balance = Floor(0)
+
+    @action
+    def up(self) -> None:
+        """The log may be full."""
+        super().up()
+        longer = self.log.append(self.floor)
+        self.log = longer
+        self.balance += 1
+
+    @action
+    def down(self) -> None:
+        """With the first value of the balance, this update would have no value."""
+        super().down()
+        self.balance -= 1
+
+    @refines(Lift)
+    def lift(self) -> Lift:
+        """Without the history."""
+        return Lift.state_of(floor=self.floor)

@@ -181,8 +181,6 @@ class _ActionTranslator(Translator):
             self._put(slot, keys, value)
 
     def _put(self, slot: Slot, keys: list[str], value: str) -> None:
-        if slot.variable.name in self.writer.ignored:
-            return
         word, shift = self.place_of(keys, slot)
         mask = (1 << slot.width) - 1
         self.writer.line(f"C[c + {word}] = (C[c + {word}] & ~({mask} << {shift})) | ({value} << {shift})")
@@ -209,8 +207,6 @@ class _ActionTranslator(Translator):
             operator, members = members.operator, members.right
         count = self.writer.local("0", "count")
         self._collect(members, lambda member: self._keep(count, self._place_in(slot, member)))
-        if s.variable in self.writer.ignored:
-            return
         if not operator:
             self._clear(slot)
         with self.writer.block(f"for j in range({count}):"):
@@ -281,8 +277,6 @@ class _ActionTranslator(Translator):
         slot, adds = self.layout.slots[s.variable], isinstance(s, ir.Insert)
         keys, element = [self.atom(k) for k in s.keys], self._named(s.element)
         self._copy()
-        if s.variable in self.writer.ignored:
-            return
         if slot.form != "fields":
             self._change(slot, self._place_in(slot, element), adds)
             return

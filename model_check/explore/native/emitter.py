@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
@@ -23,10 +23,8 @@ class Row:
 class Writer:
     """Lines of generated code with their indentation, fresh names and constant tables."""
 
-    def __init__(self, layout: Layout, ignored: Collection[str] = ()) -> None:
+    def __init__(self, layout: Layout) -> None:
         self.layout = layout
-        self.ignored = ignored
-        """The variables that actions leave as they are. Their new values are still computed: this may leave the scope."""
         self.lines: list[str] = []
         self.tables: dict[str, list[int]] = {}
         self.places: list[ir.Place] = []

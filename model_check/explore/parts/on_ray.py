@@ -11,6 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from model_check.behaviour.history import without_history
 from model_check.behaviour.progress import doing
 from model_check.behaviour.specs import SHIPPED, find_protocol
 from model_check.behaviour.trace import Origin
@@ -44,7 +45,7 @@ class _Worker:
     def start(self, spec: str, settings: dict[str, Any], options: Options, number: int, size: int, neighbours: int) -> None:
         """Build the protocol anew, because a class from a user's file cannot be sent. The workers of a machine share its memory."""
         options = replace(options, max_memory=max(1, memory.limit_of(options.max_memory) // neighbours))
-        self.part = Part(find_protocol(spec)(**settings), options, number, size)
+        self.part = Part(without_history(find_protocol(spec)(**settings), options.ignored), options, number, size)
 
     def call(self, method: str, *arguments: Any) -> Any:
         """Call a method of the part."""

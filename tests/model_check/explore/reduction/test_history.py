@@ -2,17 +2,24 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+import sys
+from collections import Counter
+from pathlib import Path
 
 import pytest
 
-from ionian import Scope, check, state_graph
+from ionian import Scope, assert_holds, check, refine, state_graph
 from ionian.cli.main import run
-from model_check.behaviour.history import unread_history
 from model_check.behaviour.trace import first_wrong_step
+from model_check.explore import interpreter
 from model_check.explore.check import ENGINES
+from model_check.explore.contract import Options
 from tests.model_check import token_history
-from tests.model_check.token_history import Counted, Token
+from tests.model_check.token_history import BlinkingLift, Counted, Lift, LoggedLift, Token
+
+sys.path.insert(0, str(Path(__file__).parents[1] / "native"))
+from differential import figures
+from random_history import pairs
 
 
 @pytest.mark.parametrize("engine", ENGINES)
@@ -29,15 +36,53 @@ def test_a_property_keeps_what_flows_into_it_and_its_counterexample_has_all_hist
 
 
 @pytest.mark.parametrize("engine", ENGINES)
-def test_history_that_decides_about_the_scope_is_kept(engine):
-    protocol = Counted(Scope(node=2, count=3))
-    result = check(protocol, engine=engine, properties=("deadlock",))
-    assert result.distinct_states == len({(s.holder, s.origin, s.again) for _, s in state_graph(protocol).nodes(data="state")})
-    assert [warning.split("`")[1] for warning in result.warnings] == ["origin", "again"]
+def test_counters_and_logs_are_ignored_for_safety_liveness_and_refinement(engine):
+    assert check(Counted(), engine=engine, properties=("deadlock",)).distinct_states == 3
+    for result in (check(LoggedLift(), engine=engine, properties=("stays_low", "starts")), refine(LoggedLift(), Lift, engine=engine)):
+        assert (result.verdict, result.distinct_states, result.ignored, result.warnings) == ("holds", 3, ("log", "balance"), [])
 
 
-def test_liveness_keeps_all():
-    assert all(unread_history(Token.ir, [replace(Token.ir.properties[0], kind="eventually")]).values())
+@pytest.mark.parametrize("engine", ENGINES)
+@pytest.mark.parametrize(("name", "floors"), [("stays_low", 4), ("arrives", 3)])
+def test_the_verdict_says_if_it_needs_the_bound_of_the_history(engine, name, floors):
+    options = {"spec": LoggedLift(Scope(floor=floors, index=2)), "engine": engine, "properties": (name,)}
+    result = assert_holds(**options, unreached=[name])
+    assert (result.ignored, result.distinct_states) == ((), len(state_graph(options["spec"])))
+    with pytest.raises(AssertionError) as raised:
+        assert_holds(**options)
+    assert f"but violated beyond the scope of unread history: {name}" in " ".join(str(raised.value).split())
+
+
+def test_a_loop_repeats_until_its_history_does():
+    trace = check(BlinkingLift(), engine="interpreter").trace
+    assert (trace.violates, trace.loop, [step.action for step, _ in trace.steps]) == ("arrives", 0, ["up", "down"] * 2)
+
+
+def test_a_search_may_begin_at_a_state_with_history():
+    protocol = LoggedLift(Scope(floor=4, index=3))
+    trace = check(protocol, engine="interpreter").trace
+    assert len(trace.states[-1].log) == 3
+    assert check(protocol, engine="interpreter", start=trace.until(2)).trace == trace
+
+
+@pytest.mark.parametrize("seeds", [range(8), pytest.param(range(300), marks=pytest.mark.long)], ids=["some", "many"])
+def test_random_protocols_with_history(seeds, tmp_path):
+    """The oracles are the same text without its history, and the interpreter on the whole protocol."""
+    met = Counter()
+    for plain, recording in pairs(seeds, tmp_path):
+        expected = check(plain, engine="interpreter")
+        result, compiled = (check(recording, engine=engine) for engine in reversed(ENGINES))
+        assert (result.trace, figures(result)) == (compiled.trace, figures(compiled))
+        if result.ignored:
+            assert (result.property, figures(result)) == (expected.property, figures(expected))
+        else:
+            assert expected.verdict == "violated"
+            assert result.trace or result.needs_history == expected.property
+        assert result.trace is None or first_wrong_step(recording, result.trace) == ""
+        if result.violation is None:
+            assert interpreter.explore(recording, Options(deadlock=True, max_depth=3)).violation is None
+        met["again" if not result.ignored else "lasso" if result.lasso else result.verdict] += 1
+    assert set(met) >= ({"holds", "violated", "lasso", "again"} if len(seeds) > 100 else {"holds"}), met
 
 
 def test_the_report_names_what_was_ignored(capsys):
