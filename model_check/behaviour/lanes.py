@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from model_check.behaviour.rule_notes import rule_notes
+from model_check.behaviour.senders import senders
 from model_check.behaviour.trace import Trace
 from spec.language import Protocol, State, Step, ir
 from spec.language.captions import write_caption
@@ -92,10 +93,11 @@ class Lanes:
         # If init has parameters, there may be too many initial states to search.
         starts = bool(self.protocol.ir.init.parameters) or trace.initial in self.protocol.initial_states()
         rows = [Row(0, "all start" if starts else "some time later", self.cells(trace.initial, trace.initial))]
-        notes = rule_notes(self.protocol, trace)
+        notes, by_channel = rule_notes(self.protocol, trace), senders(self.protocol, trace)
         for number, (step, state) in enumerate(trace.steps, start=1):
             caption = self.caption(step, trace.states[number - 1], state)
-            rows.append(Row(number, caption, self.cells(trace.initial, state), self.acting(step), self._sent(trace, number, step), notes.get(number, "")))
+            sent = by_channel.get(number) or self._sent(trace, number, step)
+            rows.append(Row(number, caption, self.cells(trace.initial, state), self.acting(step), sent, notes.get(number, "")))
         return Diagram(tuple(map(show, self.elements)), legend(self.protocol), tuple(rows), trace.loop)
 
     def acting(self, step: Step) -> int | None:

@@ -9,7 +9,7 @@ from typing import Any
 from model_check.behaviour.trace import Origin, replay_path
 from model_check.behaviour.verdict import EngineResult, Verdict, check_names, confirm, resolve_names
 from model_check.explore.check import ENGINES
-from model_check.explore.contract import Progress, interruptible
+from model_check.explore.contract import Progress, interruptible, with_some_engine
 from model_check.explore.random_walks import Task, Walked
 from model_check.explore.random_walks import walk as walk_by_interpreter
 from spec.language import IonianError, Protocol
@@ -52,8 +52,12 @@ def simulate(
     if walks < 1 or steps < 1:
         raise IonianError(f"walks ({walks}) and steps ({steps}) must be at least 1")
     chosen = None if properties is None else resolve_names(protocol, "property", properties)
-    met = interruptible(lambda: _walk(engine)(protocol, Task(seed, walks, steps, chosen, progress)), Walked())
-    result = Simulation(**vars(met), origin=Origin.of(protocol), engine=engine, seed=seed)
+    return with_some_engine(engine, lambda able: _simulate(protocol, able, Task(seed, walks, steps, chosen, progress)))
+
+
+def _simulate(protocol: Protocol, engine: str, task: Task) -> Simulation:
+    met = interruptible(lambda: _walk(engine)(protocol, task), Walked())
+    result = Simulation(**vars(met), origin=Origin.of(protocol), engine=engine, seed=task.seed)
     if met.violation is not None:
         result.trace, result.explanation = confirm(protocol, met.violation.property, replay_path(protocol, met.violation.path))
     return result

@@ -6,7 +6,7 @@ tests check that. Docstrings and comments of the spec go along.
 A spec's statements run in order; a TLA+ action is one formula. `steps.py` therefore computes what each variable holds at the
 end, as an expression over the state before. Leaving the scope disables an action in Ionian, so `bounds.py` writes this
 condition as a guard. TLC evaluates conjunctions from the left, so an expression that has a value only under its guard stays
-behind that guard. What TLA+ cannot say is rejected, never approximated.
+behind that guard. Only names that TLA+ does not allow are rejected.
 """
 
 from model_check.tla.export import abstract_module, export

@@ -6,14 +6,17 @@ evaluation, because an expression that is not evaluated cannot leave the scope.
 
 from __future__ import annotations
 
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
 from model_check.tla import layout as tla
-from model_check.tla.expressions import Translator, refuse
 from model_check.tla.layout import Piece, atom
 from model_check.tla.types import greatest
 from spec.language import ir
 from spec.language.types import BOOL, SeqType, SortType
 
-_INSTEAD = "write int(x) + 1, a plain number without a bound, or name the value on a line before"
+if TYPE_CHECKING:
+    from model_check.tla.expressions import Translator
 
 
 def stays(translate: Translator, node: ir.Expr) -> Piece:
@@ -48,16 +51,25 @@ def stays(translate: Translator, node: ir.Expr) -> Piece:
                 given = translate(value)
                 bound = translate.bind(name)
                 return tla.conjunction(first, translate.local([(bound, given)], stays(translate, body), BOOL))
-        case ir.SetComprehension(element=element, binders=binders):
-            return _for_all(translate, node, binders, element)
-        case ir.MapComprehension(value=value, binders=binders) | ir.Total(body=value, binders=binders) | ir.ExtremumOver(body=value, binders=binders):
-            return _for_all(translate, node, binders, value)
+        case ir.SetComprehension(element=body) | ir.MapComprehension(value=body) | ir.Total(body=body) | ir.ExtremumOver(body=body):
+            binder, *others = node.binders
+            parts = (*binder.filters, replace(node, binders=tuple(others)) if others else body)
+            each = translate.quantify("\\A", (replace(binder, filters=()),), lambda: _junction(translate, "and", parts))
+            return tla.conjunction(_parts(translate, binder.domain), each)
         case ir.Call(helper=helper, arguments=arguments):
-            return _call(translate, node, helper, arguments)
+            return _call(translate, helper, arguments)
         case ir.Quantifier() | ir.First():
-            raise refuse(node, "`+ 1` or `.append(...)` inside all(...), any(...) or first(...)", _INSTEAD)
+            # CPython stops at the first element that decides the result, or that leaves the scope.
+            binder, _ = _sought(node)
+            name, domain, within, decides = candidates(translate, node)
+            last = tla.application(translate.operators.library("FirstOf"), [tla.set_of(tla.bound(name, domain), tla.implies(within, decides))])
+            return tla.conjunction(_parts(translate, binder.domain), tla.quantified("\\A", [tla.bound(name, last)], within))
         case _:
-            return tla.conjunction(*(stays(translate, c) for c in ir.children(node) if isinstance(c, ir.Expr)))
+            return _parts(translate, node)
+
+
+def _parts(translate: Translator, node: ir.Expr | ir.Domain) -> Piece:
+    return tla.conjunction(*(stays(translate, c) for c in ir.children(node) if isinstance(c, ir.Expr)))
 
 
 def _junction(translate: Translator, operator: str, operands: tuple[ir.Expr, ...]) -> Piece:
@@ -70,18 +82,28 @@ def _junction(translate: Translator, operator: str, operands: tuple[ir.Expr, ...
     return rest
 
 
-def _for_all(translate: Translator, node: ir.Expr, binders: tuple[ir.Binder, ...], body: ir.Expr) -> Piece:
-    if ir.may_leave_scope(*(part for b in binders for part in (b.domain, *b.filters))):
-        raise refuse(node, "`+ 1` or `.append(...)` after the `for` or `if` of a comprehension", _INSTEAD)
-    return translate.quantify("\\A", binders, lambda: stays(translate, body))
+def candidates(translate: Translator, node: ir.Quantifier | ir.First) -> tuple[str, Piece, Piece, Piece]:
+    """Of the first binder of `all`, `any` or `first`: its name, its domain, whether an element stays within the scope, and whether it decides."""
+    binder, tests = _sought(node)
+    with translate.scope():
+        domain = translate.domain(binder.domain)
+        return translate.bind(binder.name), domain, _junction(translate, "and", tests), tla.conjunction(*map(translate, tests))
 
 
-def _call(translate: Translator, node: ir.Call, helper: ir.Helper, arguments: tuple[ir.Expr, ...]) -> Piece:
+def _sought(node: ir.Quantifier | ir.First) -> tuple[ir.Binder, tuple[ir.Expr, ...]]:
+    """The first binder, and the tests that an element must pass to decide the result."""
+    if isinstance(node, ir.First):
+        return node.binder, node.binder.filters
+    binder, *others = node.binders
+    inner = replace(node, binders=tuple(others)) if others else node.body
+    return binder, (*binder.filters, inner if node.operator == "any" else ir.Not(type=BOOL, operand=inner))
+
+
+def _call(translate: Translator, helper: ir.Helper, arguments: tuple[ir.Expr, ...]) -> Piece:
     before = tla.conjunction(*(stays(translate, a) for a in arguments))
     if not ir.may_leave_scope(helper.body):
         return before
-    reads = [r for r in ir.walk(helper.body) if isinstance(r, ir.Read)]
-    if not all(translate.variables.untouched(r.variable) for r in reads):
-        raise refuse(node, f"`{helper.name}` may exceed the scope, and reads a variable that this action has already changed", "call it before the change")
     given = tuple(map(translate, arguments))
+    if not all(translate.variables.untouched(r.variable) for r in ir.walk(helper.body) if isinstance(r, ir.Read)):
+        return tla.conjunction(before, translate.inline(helper, given, translate.variables, in_scope=True))
     return tla.conjunction(before, tla.application(translate.operators.in_scope(helper), given))

@@ -18,7 +18,7 @@ def export(protocol: Protocol, symmetry: bool = False, mapping: ir.Refinement | 
     With `symmetry`, TLC counts states up to permutations of the elements of unordered sorts. With a refinement mapping, TLC checks that every
     behaviour is one of the abstract protocol. `abstract_module` has the module of that one.
 
-    Raises SpecError if the protocol uses something that TLA+ cannot express.
+    Raises SpecError if the protocol has a name that TLA+ does not allow.
     """
     ignored = unread_history(protocol.ir, *protocol.ir.properties, *([mapping] if mapping else []))
     module = Module(without_history(protocol, ignored), mapping)

@@ -228,3 +228,15 @@ def application(name: str, arguments: Sequence[Piece]) -> Piece:
 def at(function: Piece, arguments: Sequence[Piece]) -> Piece:
     """`function[arguments]`."""
     return joined(operand(function, POSTFIX), enclosed("[", arguments, "]"))
+
+
+def field(record: Piece, name: str) -> Piece:
+    """`record.name`."""
+    return hang("", operand(record, POSTFIX), f".{name}")
+
+
+def set_of(left: Piece, right: Piece) -> Piece:
+    r"""`{left : right}`: either `{x \in S : condition}` or `{element : x \in S}`."""
+    if left.single and right.single and left.width + right.width < WIDTH:
+        return atom(f"{{{left.text} : {right.text}}}")
+    return Piece((*hang("{", left, " :").lines, *hang("    ", right, "}").lines))

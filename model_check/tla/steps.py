@@ -7,14 +7,16 @@ This is a small symbolic execution. A guard within a branch becomes an implicati
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
+from functools import reduce
 from typing import TYPE_CHECKING
 
 from model_check.tla import layout as tla
 from model_check.tla.bounds import stays
 from model_check.tla.comments import above
-from model_check.tla.expressions import Translator, comprehension, function, refuse, set_of
+from model_check.tla.expressions import Translator, function
 from model_check.tla.layout import Bullet, Piece, atom
 from spec.language import ir
+from spec.language.checks import accesses
 
 if TYPE_CHECKING:
     from model_check.tla.module import Module
@@ -79,10 +81,6 @@ class Stepper:
         self.conditions: list[Piece] = []
         self.loop: list[tuple[str, Piece]] = []
         """The present loops: the name of the element, and its domain."""
-        self.elements: list[Piece] = []
-        """The elements of the present loops, and of inner loops that have ended within them."""
-        self.closed: set[Piece] = set()
-        self.current: ir.Statement | None = None
 
     # --- the state as expressions see it
 
@@ -93,13 +91,11 @@ class Stepper:
     def read(self, variable: str, keys: tuple[Piece, ...], primed: bool) -> Piece:
         """The present value of a variable, or of one of its entries."""
         held = self.state[variable]
-        if self.current is not None and any(k in self.closed for at, _ in held.entries for k in at):
-            raise refuse(self.current, f"`{variable}` is read after an inner `for` that changes it", "read it in a separate `for`")
         if not keys:
             return self._named(variable, held)
         if held.entries and held.entries[-1][0] == keys:
             value = held.entries[-1][1]
-            if self.translate.cheap(value) or (self.loop and atom(self.loop[-1][0]) not in keys):
+            if self.translate.cheap(value):
                 return value
             named = self._define(f"new_{variable}", value)
             self.state[variable] = replace(held, entries=(*held.entries[:-1], (keys, named)))
@@ -110,8 +106,6 @@ class Stepper:
         """The variable's whole value as a name. A longer expression gets a new name."""
         if not held.entries and not held.added and held.base.level == tla.ATOM and self.translate.cheap(held.base):
             return held.base
-        if self.loop:
-            return held.value
         name = self._define(f"new_{variable}", held.value)
         self.state[variable] = Held(name, comments=held.comments)
         return name
@@ -135,7 +129,6 @@ class Stepper:
         return self.path
 
     def _statement(self, statement: ir.Statement, last: bool) -> None:
-        self.current = statement
         match statement:
             case ir.Require():
                 self._require(statement)
@@ -224,8 +217,7 @@ class Stepper:
         saved = dict(self.translate.bound)
         for (name, _), value in zip(procedure.parameters, given, strict=True):
             self._bind(name, value)
-        for i, statement in enumerate(procedure.body):
-            self._statement(statement, last and i == len(procedure.body) - 1)
+        self.run(procedure.body, last)
         self.translate.bound = saved
 
     # --- branches
@@ -234,9 +226,7 @@ class Stepper:
         self._within(statement.condition)
         condition = self.translate(statement.condition)
         if condition in (tla.TRUE, tla.FALSE):
-            taken = statement.then if condition == tla.TRUE else statement.otherwise
-            for i, inner in enumerate(taken):
-                self._statement(inner, last and i == len(taken) - 1)
+            self.run(statement.then if condition == tla.TRUE else statement.otherwise, last)
         elif last and not self.conditions and not self.loop:
             self._fork(condition, statement)
         else:
@@ -284,68 +274,50 @@ class Stepper:
 
     def _for(self, statement: ir.ForEach) -> None:
         """Run a loop's body for all elements at once. This is possible because its iterations change different entries."""
-        uses = (ir.Store, ir.Insert, ir.Remove) if self.loop else (ir.Store, ir.Insert, ir.Remove, ir.Read)
-        for variable in sorted({s.variable for s in ir.walk(statement) if isinstance(s, uses)}):
-            held = self.state[variable]
-            if held.entries or held.added or not self.loop:
-                self.state[variable] = Held(self._named(variable, held), comments=held.comments)
-        before = dict(self.state)
-        names = dict(self.translate.bound)
+        uses = list(accesses(statement.body, frozenset({statement.binder.name})))
+        for variable in sorted({item.variable for item, _ in uses}):
+            self._named(variable, self.state[variable])
+        before, names = dict(self.state), dict(self.translate.bound)
         domain = self.translate.domain(statement.binder.domain)
         name = self.translate.bind(statement.binder.name)
         self.loop.append((name, domain))
-        self.elements.append(atom(name))
         self.run(statement.body, last=False)
         self.loop.pop()
-        self.translate.bound = names
-        for variable, held in self.state.items():
-            if not held.same(before[variable]):
-                self.state[variable] = self._over(statement, variable, (before[variable], held), (name, domain))
-        self.closed.add(atom(name))
-        if not self.loop:
-            self.closed.clear()
-            self.elements.clear()
-
-    def _over(self, statement: ir.ForEach, variable: str, turn: tuple[Held, Held], element: tuple[str, Piece]) -> Held:
-        """The value of a variable after all iterations of a loop, from its values before and after one iteration."""
-        (before, held), (name, domain) = turn, element
-        if held.base == before.base and len(held.entries) == 1 and not held.added:
-            (keys, value) = held.entries[0]
-            if atom(name) in keys:
-                # Each iteration of an outer loop sets its own entries. They are combined when that loop ends.
-                return held if self.loop else Held(self._entries(variable, before.base, keys, value), comments=held.comments)
-        if held.base == before.base and not held.entries and held.added:
-            sets = [set_of(e, name, domain) for e in held.added]
-            return Held(_union([held.base, *sets]), comments=held.comments)
-        kinds = {type(s) for s in ir.walk(statement) if isinstance(s, (ir.Store, ir.Insert, ir.Remove)) and s.variable == variable}
-        if kinds == {ir.Insert} and not held.entries:
-            return Held(tla.hang("UNION ", set_of(held.value, name, domain), level=tla.SETS), comments=held.comments)
-        if kinds == {ir.Remove} and not held.entries:
-            member = self.translate.new_name("x")
-            stays_in = tla.quantified("\\A", [tla.bound(name, domain)], tla.bound(member, held.value))
-            return Held(comprehension(tla.bound(member, before.base), stays_in), comments=held.comments)
-        raise refuse(statement, f"this `for` changes several entries of `{variable}` in one pass", "write a separate `for` for each")
-
-    def _entries(self, variable: str, base: Piece, keys: tuple[Piece, ...], value: Piece) -> Piece:
-        """A map in which the entries at all keys of a loop, or of nested ones, are replaced."""
-        sorts = self.protocol.ir.variable(variable).keys
-        bounds, tests, reads = [], [], []
-        for key, sort in zip(keys, sorts, strict=True):
-            if key in self.elements and key not in reads:
-                chosen = key.text
+        after, self.state, self.translate.bound = self.state, dict(before), names
+        for variable, change in {item.variable: item for item, _ in uses if not isinstance(item, ir.Read)}.items():
+            if own := set.intersection(*(places for item, places in uses if item.variable == variable)):
+                value = self._entries(variable, after[variable], name, min(own))
             else:
-                chosen = self.translate.new_name(sort.name[0].lower())
-                tests.append(tla.infix("=", tla.RELATION, atom(chosen), key))
-            bounds.append(tla.bound(chosen, atom(sort.name)))
-            reads.append(atom(chosen))
-        return function(bounds, tla.conditional(tla.conjunction(*tests), value, tla.at(base, reads)))
+                value = self._members(change, before[variable].base, after[variable], tla.bound(name, domain))
+            self.state[variable] = Held(value, comments=after[variable].comments)
 
+    def _keys(self, variable: str, given: dict[int, str]) -> tuple[list[Piece], list[Piece]]:
+        """Names for the keys of a variable, new ones unless they are given by position; and the same with their domains."""
+        sorts = self.protocol.ir.variable(variable).keys
+        names = [given.get(i) or self.translate.new_name(sort.name[0].lower(), lasting=True) for i, sort in enumerate(sorts)]
+        return list(map(atom, names)), [tla.bound(name, atom(sort.name)) for name, sort in zip(names, sorts, strict=True)]
 
-def _union(sets: list[Piece]) -> Piece:
-    found = sets[0]
-    for other in sets[1:]:
-        found = tla.infix("\\cup", tla.SETS, found, other)
-    return found
+    def _entries(self, variable: str, held: Held, element: str, position: int) -> Piece:
+        """A map after a loop. Each iteration owns the entries with its element at one position of the key, and leaves the map `held`."""
+        keys, bounds = self._keys(variable, {position: element})
+        value = tla.at(held.base, keys)
+        for at, stored in held.entries:
+            tests = (tla.infix("=", tla.RELATION, key, other) for key, other in zip(keys, at, strict=True) if key != other)
+            value = tla.conditional(tla.conjunction(*tests), stored, value)
+        return function(bounds, value)
+
+    def _members(self, change: ir.Store | ir.Insert | ir.Remove, before: Piece, held: Held, element: Piece) -> Piece:
+        """A set, or a map of sets, after a loop that only adds members or only removes some. One iteration leaves the value `held`."""
+        if held.base == before and held.added:
+            return reduce(lambda union, member: tla.infix("\\cup", tla.SETS, union, tla.set_of(member, element)), held.added, before)
+        keys, bounds = self._keys(change.variable, {})
+        old, new = (tla.at(value, keys) if keys else value for value in (before, held.value))
+        if isinstance(change, ir.Insert):
+            members = tla.hang("UNION ", tla.set_of(new, element), level=tla.SETS)
+        else:
+            member = self.translate.new_name("x", lasting=True)
+            members = tla.set_of(tla.bound(member, old), tla.quantified("\\A", [element], tla.bound(member, new)))
+        return function(bounds, members) if keys else members
 
 
 def formula(path: Path, changed: tuple[str, ...], prime: str = "'", rest: tuple[str, ...] = ()) -> Piece:

@@ -267,9 +267,8 @@ class P(Protocol):
 """
 
 
-def test_what_tla_cannot_say_is_refused_with_its_place(load_spec):
-    with pytest.raises(SpecError, match=r"\.py:12:\d+: export to TLA\+: this `for` changes several entries of `a` in one pass; write a separate `for`"):
-        export(load_spec(LOOP).P(Scope(node=2)))
+def test_a_loop_may_set_several_entries_in_one_pass(load_spec):
+    assert "IF n_1 = n THEN FALSE ELSE IF n_1 = m THEN TRUE ELSE a[n, n_1]]" in export(load_spec(LOOP).P(Scope(node=2)))[0]
 
 
 @pytest.mark.parametrize(("name", "word"), [("go", "CHOOSE"), ("go", "Append"), ("go", "WF_go"), ("hop", "IN"), ("hop", "SF_hop")])

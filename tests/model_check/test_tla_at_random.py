@@ -40,12 +40,11 @@ pytestmark = pytest.mark.skipif(JAR not in os.environ, reason=f"set {JAR} to the
 
 
 def protocols(loose: bool, folder: Path, kind: type[Generator] = Generator) -> Iterator[tuple[Protocol, Outcome | str]]:
-    """Random protocols that TLA+ can express, each with what CPython finds: figures, or the message of an error that TLC should notice."""
+    """Random protocols, each with what CPython finds: figures, or the message of an error that TLC should notice."""
     for seed in range(1_000):
         try:
             cls = load(kind(random.Random(seed), loose).protocol(), folder).P
             protocol = at_scope(cls, random.Random(seed), dict.fromkeys(("node", "item", "term", "index"), 2))
-            export(protocol)
         except SpecError:
             continue
         try:
@@ -101,6 +100,12 @@ def test_tlc_agrees_without_unread_history(tmp_path: Path) -> None:
     results = ((protocol, check(protocol, engine="interpreter")) for _, protocol in pairs(range(300), tmp_path))
     for protocol, result in islice(((p, r) for p, r in results if r.verdict == "holds" and r.ignored and r.depth > 1), 10):
         agree(protocol, result)
+
+
+@pytest.mark.long
+def test_tlc_agrees_on_quantifiers_that_leave_the_scope(tmp_path: Path) -> None:
+    for protocol, expected in islice((found for found in protocols(False, tmp_path) if "FirstOf" in export(found[0])[0]), 20):
+        agree(protocol, expected)
 
 
 def test_a_wrong_end_of_the_scope_is_noticed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -44,7 +44,7 @@ but check every state and step that they visit. So a collision can only make the
   of processor time: 4.2 s to infer types and write LLVM's code, and 2.7 s in LLVM. This way takes 0.14 s, or 0.7 s with optimizing.
 - `compiler.py` optimizes only the loops that run for long, and keeps each of them in the cache by itself.
 
-**Limits.** A value of more than 63 bits is rejected by name; the interpreter has no such limit. Symmetry tries at most 50,000
+**Limits.** A value has at most 63 bits. For a larger one, the interpreter takes over, with a warning. Symmetry tries at most 50,000
 permutations, and is rejected if the quorum system tells elements apart.
 
 **Memory.** Up to 4,194,304 places the table is at most half full, for speed. A larger one grows by a quarter when it is 0.84

@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 from model_check.behaviour.fairness import Declaration, Fairness
+from model_check.explore.contract import NotCompilable
 from model_check.explore.native.emitter import Row, Writer
 from model_check.explore.native.expressions import Translator
 from model_check.explore.native.kernel import FULL, POSITION, ROWS, WORDS
 from model_check.explore.native.layout import WORD_BITS, Slot
-from spec.language import ScopeError, ir
+from spec.language import ir
+from spec.language.errors import short_path
 from spec.language.types import INT, MapType, SetType
 
 BEFORE = Row("S", "o", "n")
@@ -242,10 +244,7 @@ class _ActionTranslator(Translator):
                 with self.over((binder,)):
                     each(self.names[binder.name])
             case _:
-                raise ScopeError(
-                    f"{members.place}: a set with too many possible members for a word is made in a way that the native engine does not have; "
-                    "natively it is a set variable, a comprehension, or these joined by |, & and -; use --engine interpreter"
-                )
+                raise NotCompilable(f"{short_path(str(members.place))}: the native engine makes large sets only from variables and comprehensions")
 
     def _where(self, member: str, others: ir.Expr, among: bool, each: Callable[[str], None]) -> None:
         """Visit a member if it is in another set (`among`), or if it is not."""

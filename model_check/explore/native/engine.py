@@ -15,12 +15,12 @@ import numpy.typing as npt
 from model_check.behaviour.fairness import Fairness
 from model_check.behaviour.progress import doing
 from model_check.explore import interpreter, memory
-from model_check.explore.contract import ActionCoverage, Options
+from model_check.explore.contract import ActionCoverage, NotCompilable, Options
 from model_check.explore.native import kernel
 from model_check.explore.native.codegen import Program
 from model_check.explore.native.compiler import Compiled
 from model_check.explore.native.layout import Layout
-from spec.language import IonianError, Protocol, ScopeError, State
+from spec.language import IonianError, Protocol, State
 
 Words = npt.NDArray[np.int64]
 Prints = npt.NDArray[np.unsignedinteger[Any]]
@@ -107,7 +107,7 @@ class Engine:
     def refuse_many_steps(self, notes: Words) -> None:
         """Raise ScopeError if a state has more steps than positions can number."""
         if notes[kernel.POSITION] > kernel.MOST_SUCCESSORS:
-            raise ScopeError(f"a state has more than {kernel.MOST_SUCCESSORS:,} enabled steps, the most for the native engine; use --engine interpreter")
+            raise NotCompilable(f"a state has more than {kernel.MOST_SUCCESSORS:,} enabled steps, the most for the native engine")
 
     def interpret(self, states: tuple[State, ...], depth: int) -> None:
         """Run the interpreter from some states. It raises SpecError at the first expression without a value."""

@@ -22,6 +22,7 @@ from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field, replace
 from typing import Any, cast
 
+from model_check.explore.contract import NotCompilable
 from spec.language import Protocol, ScopeError, Seq, State, Window
 from spec.language.ir import Variable
 from spec.language.types import (
@@ -92,7 +93,7 @@ class Layout:
         self._place()
 
     def _too_large(self, found: str) -> ScopeError:
-        return ScopeError(f"{self.protocol.ir.name} at {self.protocol.scope} is too large for the native engine: {found}; use --engine interpreter")
+        return NotCompilable(f"{self.protocol.ir.name} at {self.protocol.scope} is too large for the native engine: {found}")
 
     # --- sizes of types
 

@@ -7,11 +7,13 @@ first. Nothing is assumed and nothing is cached.
 
 from __future__ import annotations
 
+from model_check.explore.contract import NotCompilable
 from model_check.explore.native.actions import BEFORE, define, write_actions
 from model_check.explore.native.emitter import Writer
 from model_check.explore.native.expressions import Translator
 from model_check.explore.native.layout import WORD_BITS, Layout, Slot
-from spec.language import ScopeError, ir
+from spec.language import ir
+from spec.language.errors import short_path
 
 MOST_WORDS = 512
 
@@ -86,9 +88,7 @@ class _Image(Translator):
 
     def _assign_set(self, slot: Slot, value: ir.Expr) -> None:
         if not isinstance(value, ir.SetComprehension):
-            raise ScopeError(
-                f"{value.place}: `{slot.variable.name}` is a large set; the native engine maps to it only by a set comprehension; use --engine interpreter"
-            )
+            raise NotCompilable(f"{short_path(str(value.place))}: the native engine maps to the large set `{slot.variable.name}` only by a comprehension")
         with self.over(value.binders):
             element = self._named(value.element)
             if slot.form == "tail":

@@ -8,13 +8,13 @@ import numpy.typing as npt
 from model_check.behaviour.endless import instances
 from model_check.behaviour.fairness import Fairness
 from model_check.explore import memory
-from model_check.explore.contract import Options
+from model_check.explore.contract import NotCompilable, Options
 from model_check.explore.liveness.graph import Graph, temporal
 from model_check.explore.native import kernel
 from model_check.explore.native.chunks import Chunk, Positions
 from model_check.explore.native.engine import Prints, Words
 from model_check.explore.native.explorer import Buffers, Explorer
-from spec.language import Protocol, ScopeError, State
+from spec.language import Protocol, State
 
 
 class GraphExplorer(Explorer):
@@ -22,7 +22,7 @@ class GraphExplorer(Explorer):
 
     def __init__(self, protocol: Protocol, options: Options, fairness: Fairness) -> None:
         if len(fairness.names) > kernel.MOST_SUCCESSORS:
-            raise ScopeError(f"there are more than {kernel.MOST_SUCCESSORS:,} fairness conditions, the most for the native engine; use --engine interpreter")
+            raise NotCompilable(f"there are more than {kernel.MOST_SUCCESSORS:,} fairness conditions, the most for the native engine")
         super().__init__(protocol, options, fairness)
         for b in self.buffers:
             b.edges = np.zeros(1 << 21, np.uint64)

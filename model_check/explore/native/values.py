@@ -8,10 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from model_check.explore.contract import NotCompilable
 from model_check.explore.native.emitter import Row, Writer, bits, identifier
 from model_check.explore.native.kernel import REMOVED_RULES, UNDEFINED
 from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS, Slot
 from spec.language import ScopeError, ir
+from spec.language.errors import short_path
 from spec.language.types import BOOL, IntType, KeyType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
 
 
@@ -314,10 +316,7 @@ class Values:
     def _Read(self, e: ir.Read) -> str:
         slot, row = self.layout.slots[e.variable], self.row(e)
         if slot.form != "fields":
-            raise ScopeError(
-                f"{e.place}: the set `{e.variable}` has too many possible members to be used as a value; natively it works only in `in`, `for` and `<=`; "
-                "use --engine interpreter"
-            )
+            raise NotCompilable(f"{short_path(str(e.place))}: `{e.variable}` has too many possible members for the native engine to use it as a value")
         source = self.entry(row, slot, [self.value(k) for k in e.keys])
         return f"({source} != 0)" if e.type == BOOL else source
 

@@ -28,6 +28,7 @@ class Counting(Generator):
         return text.replace("class P(", "class Base(") + "\n".join(variant) + "\n"
 
     def declarations(self) -> list[str]:
+        self.variables.append(("due", opt(TERM)))
         lines = [*super().declarations(), "    f: Constant"]
         if self.odds(40):
             self.channels = ("map", self.pick([(NODE,), (NODE, NODE), (COLOUR,)]), self.pick([TERM, NODE, BOOL, opt(ITEM)]))
@@ -38,6 +39,8 @@ class Counting(Generator):
         return lines
 
     def statement(self, depth: int, loop: str) -> list[str]:
+        if not loop and self.odds(8):
+            return self.option_as_number()
         if self.channels is None or self.odds(60) or (loop and self.channels[1][-1] != NODE):
             return [f"self.term += {self.count_of(0)}"] if not loop and self.odds(4) else super().statement(depth, loop)
         _, sorts, message = self.channels
@@ -47,6 +50,15 @@ class Counting(Generator):
         name = self.name("m")
         self.scene.locals.append((name, message))
         return [f"{name} = self.net.receive({keys})"]
+
+    def option_as_number(self) -> list[str]:
+        """An Option that is known to have a value is a number."""
+        uses = ["self.due += 1", f"self.term = self.due + {self.count_of(0)}", "self.term = max(self.term, self.due)", "require(int(self.due) < self.f + 1)"]
+        return ["if self.due is None:", f"    self.due = {self.expr(TERM, 1)}", "else:", f"    {self.pick(uses)}"]
+
+    def sequence(self) -> list[str]:
+        variable, kind = self.pick([(v, k) for v, k in self.variables if k[0] == "seq"])
+        return [f"self.{variable} += {self.pick(self.readable(kind))(0)}"] if self.odds(25) else super().sequence()
 
     def _set(self, kind: Kind, depth: int, named: bool) -> str:
         return f"Set({written(kind[1])})" if kind[1][0] in ("sort", "enum") and self.odds(10) else super()._set(kind, depth, named)
