@@ -106,6 +106,7 @@ class Possibilities:
         self.names: dict[str, Any] = {}
         # Above 0 while CPython might not evaluate the present expression. An error in it must then not end the course.
         self.unsure = 0
+        self.mattering: dict[int, bool] = {}
 
     def run(self, action: ir.Action, chosen: Mapping[tuple[Any, ...], Any]) -> list[World]:
         """All courses of an action that may be enabled. `chosen` fixes some of its parameters and cells."""
@@ -125,7 +126,7 @@ class Possibilities:
             if value.key in world.chosen:
                 return [(world.chosen[value.key], world)]
             options = values(self.protocol, value.type)
-            return [(v, replace(world, chosen={**world.chosen, value.key: v})) for v in options] if options else [(UNKNOWN, world)]
+            return [(v, World({**world.chosen, value.key: v}, world.now, world.sent, world.more)) for v in options] if options else [(UNKNOWN, world)]
         if isinstance(value, tuple):
             return self._each(value, world, self._force)
         return [(UNKNOWN if isinstance(value, Message) else value, world)]
@@ -139,10 +140,18 @@ class Possibilities:
         return found
 
     def _forced(self, parts: Iterable[ir.Expr], world: World) -> Outcomes:
+        return self._known(self._each(parts, world, self.value))
+
+    def _known(self, outcomes: Outcomes) -> Outcomes:
+        """Choose the free values. A value with an unknown part is unknown as a whole."""
         found: Outcomes = []
-        for given, before in self._each(parts, world, self.value):
+        for given, before in outcomes:
             found += [(UNKNOWN, before)] if _unknown(given) else [(UNKNOWN if _unknown(v) else v, after) for v, after in self._force(given, before)]
         return found
+
+    def _one(self, e: ir.Expr, world: World) -> Outcomes:
+        """The possible values of one expression, with all free values chosen."""
+        return self._known(self.value(e, world))
 
     # --- expressions
 
@@ -196,10 +205,10 @@ class Possibilities:
         return self.value(e.value, world)
 
     def _Unwrap(self, e: ir.Unwrap, world: World) -> Outcomes:
-        return [(UNKNOWN, replace(after, more=True)) if v is None else (v, after) for (v,), after in _split(self._forced((e.option,), world))]
+        return [(UNKNOWN, replace(after, more=True)) if v is None else (v, after) for v, after in self._one(e.option, world)]
 
     def _IsNone(self, e: ir.IsNone, world: World) -> Outcomes:
-        return [(v if v is UNKNOWN else v is None, after) for (v,), after in _split(self._forced((e.option,), world))]
+        return [(v if v is UNKNOWN else v is None, after) for v, after in self._one(e.option, world)]
 
     def _Compare(self, e: ir.Compare, world: World) -> Outcomes:
         compare = {"==": operator.eq, "!=": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}[e.operator]
@@ -224,7 +233,7 @@ class Possibilities:
 
     def _Neighbour(self, e: ir.Neighbour, world: World) -> Outcomes:
         found: Outcomes = []
-        for (v,), after in _split(self._forced((e.of,), world)):
+        for v, after in self._one(e.of, world):
             if v is UNKNOWN:
                 found.append((v, after))
             elif v + e.by in values(self.protocol, e.type):
@@ -242,7 +251,7 @@ class Possibilities:
     _ExtremumOver = _Part = _Shift
 
     def _Not(self, e: ir.Not, world: World) -> Outcomes:
-        return [(v if v is UNKNOWN else not v, after) for (v,), after in _split(self._forced((e.operand,), world))]
+        return [(v if v is UNKNOWN else not v, after) for v, after in self._one(e.operand, world)]
 
     def _Junction(self, e: ir.Junction, world: World) -> Outcomes:
         decides = e.operator == "or"
@@ -252,7 +261,7 @@ class Possibilities:
             following: Outcomes = []
             for so_far, before in courses:
                 self.unsure += so_far is UNKNOWN
-                for (v,), after in _split(self._forced((operand,), before)):
+                for v, after in self._one(operand, before):
                     if v is decides:
                         found.append((v, after))
                     else:
@@ -263,7 +272,7 @@ class Possibilities:
 
     def _Conditional(self, e: ir.Conditional, world: World) -> Outcomes:
         found: Outcomes = []
-        for (v,), after in _split(self._forced((e.condition,), world)):
+        for v, after in self._one(e.condition, world):
             found += self.value(e.then, after) if v is not False else []
             found += self.value(e.otherwise, after) if v is not True else []
         return found
@@ -291,8 +300,18 @@ class Possibilities:
             if isinstance(statement, ir.Let):
                 rest = statements[number + 1 :]
                 return [after for world in worlds for v, before in self.value(statement.value, world) for after in self._bound(statement.name, v, rest, before)]
-            worlds = _distinct(after for world in worlds for after in ([world] if self._over(world) else self._statement(statement, world)))
+            if self._matters(statement):
+                worlds = _distinct([after for world in worlds for after in ([world] if self._over(world) else self._statement(statement, world))])
         return worlds
+
+    def _matters(self, s: ir.Statement) -> bool:
+        """Whether a statement has a guard, or a change that counts. Any other would only split the courses."""
+        if self.watched or self.reading:
+            return True
+        if id(s) not in self.mattering:
+            inner = (item for item in ir.walk(s) if isinstance(item, ir.Statement))
+            self.mattering[id(s)] = any(isinstance(item, ir.Require) or getattr(item, "variable", "") in self.followed for item in inner)
+        return self.mattering[id(s)]
 
     def _over(self, world: World) -> bool:
         return self.watched and world.more
@@ -318,11 +337,11 @@ class Possibilities:
 
     def _require(self, s: ir.Require, world: World) -> list[World]:
         removed = bool(s.rule) and (s.rule in self.protocol.without or self.reading)
-        return [after for (v,), after in _split(self._forced((s.condition,), world)) if removed or v is not False]
+        return [after for v, after in self._one(s.condition, world) if removed or v is not False]
 
     def _if(self, s: ir.If, world: World) -> list[World]:
         found: list[World] = []
-        for (v,), after in _split(self._forced((s.condition,), world)):
+        for v, after in self._one(s.condition, world):
             found += self._all(s.then, [after]) if v is not False else []
             found += self._all(s.otherwise, [after]) if v is not True else []
         return found
@@ -331,14 +350,7 @@ class Possibilities:
         worlds = [world]
         for element in elements(self.protocol, s.binder.type):
             self.names[s.binder.name] = element
-            following: list[World] = []
-            for before in worlds:
-                courses: Outcomes = self._forced(s.binder.filters, before)
-                for v, after in courses:
-                    held = v if v is UNKNOWN else all(v)
-                    following += self._all(s.body, [after]) if held is not False else []
-                    following += [after] if held is not True else []
-            worlds = _distinct(following)
+            worlds = self._all(s.body, worlds)
         return worlds
 
     def _perform(self, s: ir.Perform, world: World) -> list[World]:
@@ -356,8 +368,6 @@ class Possibilities:
                 self._note(s.variable, s.keys, world)
             return [after for _, after in self.value(s.value if isinstance(s, ir.Store) else s.element, world)]
         if s.variable not in self.followed:
-            if not self.watched:
-                return [world]
             return self._send(s, world) if isinstance(s, ir.Insert) and s.variable in self.messages else [replace(world, more=True)]
         found: list[World] = []
         for keys, before in self._forced(s.keys, world):
@@ -374,7 +384,7 @@ class Possibilities:
         type_ = self.variables[s.variable].value_type
         courses: Outcomes = [(UNKNOWN, world)]
         if certain and isinstance(s, ir.Store):
-            courses = [(v if v is UNKNOWN else v[0], after) for v, after in self._forced((s.value,), world)]
+            courses = self._one(s.value, world)
         elif certain and isinstance(s, (ir.Insert, ir.Remove)):
             old = world.now.get(cell, Free(cell, type_))
             courses = [
@@ -400,10 +410,5 @@ def _unknown(value: Any) -> bool:
     return any(map(_unknown, value)) if isinstance(value, tuple) else value is UNKNOWN
 
 
-def _split(outcomes: Outcomes) -> Outcomes:
-    """Outcomes of one forced expression, as tuples of one, unknown or not."""
-    return [((v,) if v is UNKNOWN else v, after) for v, after in outcomes]
-
-
-def _distinct(worlds: Iterable[World]) -> list[World]:
-    return list({world.identity: world for world in worlds}.values())
+def _distinct(worlds: list[World]) -> list[World]:
+    return worlds if len(worlds) < 2 else list({world.identity: world for world in worlds}.values())

@@ -29,6 +29,7 @@ from model_check.tla import export
 from spec.elections import Elections
 from spec.language import IonianError, Ordered, Protocol, Scope, SpecError, action, eventually, eventually_always, infinitely_often, leads_to, require
 from spec.proposers import Proposers
+from tests.model_check.readers_writers import ReadersWriters
 from tests.model_check.semaphore import Strong, Weak
 
 sys.path.insert(0, str(Path(__file__).parent / "native"))
@@ -170,6 +171,12 @@ def test_a_property_with_a_parameter_holds_for_each_element(engine) -> None:
     assert (result.property, result.explanation.conjunct) == ("nobody_starves", "holder == c")
     assert dict(result.explanation.values)["c"] == "c1"
     assert [step.action for step, _ in result.trace.steps[result.trace.loop :]] == ["ask", "enter", "leave"]
+
+
+def test_a_port_gets_its_published_count() -> None:
+    result = assert_holds(ReadersWriters)
+    assert (result.distinct_states, result.depth + 1) == (21_527, 13)
+    assert check(ReadersWriters(), unfair=("stop",)).verdict == "violated"
 
 
 class Hour(Ordered):
