@@ -176,3 +176,22 @@ class LoggedLift(Lift):
     def lift(self) -> Lift:
         """Without the history."""
         return Lift.state_of(floor=self.floor)
+
+
+class Fuse(Protocol):
+    """It counts a try before its guard."""
+
+    blown: bool
+    tries: History[Count]
+
+    def init(self) -> None:
+        """It is whole."""
+        self.blown = False
+        self.tries = Count(0)
+
+    @action
+    def blow(self) -> None:
+        """Only once."""
+        self.tries += 1
+        require(not self.blown)
+        self.blown = True

@@ -28,7 +28,7 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
         pytest.param(
             lambda protocol: check(protocol, engine="interpreter"),
             BROKEN,
-            "ignored vacuous scope_ends endless_ends "
+            "ignored vacuous needs_history scope_ends endless_ends "
             "engine symmetry eager bounds properties distinct_states generated_states depth compile_seconds memory collision_chance"
             " property explanation trace coverage witnesses warnings",
             id="check",
@@ -36,7 +36,7 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
         pytest.param(
             lambda protocol: refine(protocol, Consensus, engine="interpreter"),
             SMALL,
-            "abstract mapping engine symmetry eager max_depth distinct_states transitions depth compile_seconds trace images",
+            "abstract mapping engine symmetry eager max_depth distinct_states transitions depth compile_seconds trace images ignored warnings",
             id="refine",
         ),
         pytest.param(

@@ -5,6 +5,7 @@ They have a class of their own, so that the protocols of `random_protocols.py` s
 
 from __future__ import annotations
 
+import random
 from collections.abc import Callable
 
 from random_protocols import Generator
@@ -20,15 +21,25 @@ class Counting(Generator):
     """The keys and the messages of the variable `net`, as the kind of a map."""
 
     def protocol(self) -> str:
-        text = super().protocol() + "\n\n"
+        text = self.with_short_forms(super().protocol()) + "\n\n"
         text = text.replace("class Node(", "LIMIT = 2\n\n\nclass Node(")
         if self.odds(75):
             return text
         variant = ["class P(Base, variant=True):", *self.action(0), *self.property(0)]
         return text.replace("class P(", "class Base(") + "\n".join(variant) + "\n"
 
+    def with_short_forms(self, text: str) -> str:
+        """Some protocols get one more action, with `+=` of a sequence and an Option as a number. It has its own chance, so the rest stays the same."""
+        chance = random.Random(text)
+        if ("log", seq(TERM)) not in self.variables or chance.random() < 0.4:
+            return text
+        uses = ["self.due += 1", "self.term = self.due + self.f", "self.term = max(self.term, self.due)", "require(int(self.due) < self.f + 1)"]
+        longer = f"self.log += self.log{chance.choice(['', '.append(self.term)'])}"
+        body = ["if self.due is None:", "    self.due = self.term", f"    {longer}", "else:", f"    {chance.choice(uses)}"]
+        text = text.replace("    f: Constant", "    f: Constant\n    due: Option[Term]").replace("self.node = ", "self.due = None\n        self.node = ", 1)
+        return text + "\n".join(self.method("short_forms", [], body, "action"))
+
     def declarations(self) -> list[str]:
-        self.variables.append(("due", opt(TERM)))
         lines = [*super().declarations(), "    f: Constant"]
         if self.odds(40):
             self.channels = ("map", self.pick([(NODE,), (NODE, NODE), (COLOUR,)]), self.pick([TERM, NODE, BOOL, opt(ITEM)]))
@@ -39,8 +50,6 @@ class Counting(Generator):
         return lines
 
     def statement(self, depth: int, loop: str) -> list[str]:
-        if not loop and self.odds(8):
-            return self.option_as_number()
         if self.channels is None or self.odds(60) or (loop and self.channels[1][-1] != NODE):
             return [f"self.term += {self.count_of(0)}"] if not loop and self.odds(4) else super().statement(depth, loop)
         _, sorts, message = self.channels
@@ -50,15 +59,6 @@ class Counting(Generator):
         name = self.name("m")
         self.scene.locals.append((name, message))
         return [f"{name} = self.net.receive({keys})"]
-
-    def option_as_number(self) -> list[str]:
-        """An Option that is known to have a value is a number."""
-        uses = ["self.due += 1", f"self.term = self.due + {self.count_of(0)}", "self.term = max(self.term, self.due)", "require(int(self.due) < self.f + 1)"]
-        return ["if self.due is None:", f"    self.due = {self.expr(TERM, 1)}", "else:", f"    {self.pick(uses)}"]
-
-    def sequence(self) -> list[str]:
-        variable, kind = self.pick([(v, k) for v, k in self.variables if k[0] == "seq"])
-        return [f"self.{variable} += {self.pick(self.readable(kind))(0)}"] if self.odds(25) else super().sequence()
 
     def _set(self, kind: Kind, depth: int, named: bool) -> str:
         return f"Set({written(kind[1])})" if kind[1][0] in ("sort", "enum") and self.odds(10) else super()._set(kind, depth, named)

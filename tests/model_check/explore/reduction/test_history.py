@@ -15,7 +15,7 @@ from model_check.explore import interpreter
 from model_check.explore.check import ENGINES
 from model_check.explore.contract import Options
 from tests.model_check import token_history
-from tests.model_check.token_history import BlinkingLift, Counted, Lift, LoggedLift, Token
+from tests.model_check.token_history import BlinkingLift, Counted, Fuse, Lift, LoggedLift, Token
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "native"))
 from differential import figures
@@ -51,6 +51,11 @@ def test_the_verdict_says_if_it_needs_the_bound_of_the_history(engine, name, flo
     with pytest.raises(AssertionError) as raised:
         assert_holds(**options)
     assert f"but violated beyond the scope of unread history: {name}" in " ".join(str(raised.value).split())
+
+
+def test_a_full_counter_may_hide_a_deadlock():
+    full, roomy = (check(Fuse(Scope(count=count)), engine="interpreter") for count in (2, 3))
+    assert (full.verdict, full.needs_history, roomy.property) == ("holds", "deadlock", "deadlock")
 
 
 def test_a_loop_repeats_until_its_history_does():

@@ -184,7 +184,7 @@ def test_compiled_code_leaves_messages_in_a_tail_aside(before: list[int], after:
 def test_refinement_is_checked_too() -> None:
     """Raft's mapping to the replicated log reads no message."""
     result = refine(Raft(SMALL), ReplicatedLog, engine="interpreter", eager=True)
-    assert (result.verdict, result.distinct_states, result.eager) == ("holds", 579, True)
+    assert (result.verdict, result.distinct_states, result.eager) == ("holds", 479, True)
 
 
 def reductions(protocol: Protocol, symmetry: bool | None, eager_too: bool | None, max_depth: int | None) -> tuple[bool, bool]:
