@@ -19,6 +19,7 @@ from random_counting import Counting
 from random_history import pairs
 from random_liveness import Endless, make_fair
 from random_protocols import Generator, at_scope
+from random_types import BOOL, COLOUR, NODE, TERM, written
 from spec_files import load
 
 from model_check.explore import interpreter
@@ -102,10 +103,24 @@ def test_tlc_agrees_without_unread_history(tmp_path: Path) -> None:
         agree(protocol, result)
 
 
+class Seeking(Generator):
+    """Each guard goes through sorts, and leaves the scope at some of their elements."""
+
+    def guard(self) -> list[str]:
+        with self.within() as scene:
+            bound = [(self.name("x"), self.pick([NODE, TERM, COLOUR])) for _ in range(self.pick([1, 2]))]
+            scene.locals += bound
+            name, kind = self.pick(bound)
+            term = f"(Term(0) if {name} == {self.expr(kind, 0)} else {self.expr(TERM, 0, named=True)})"
+            body, test = self.chance.sample([f"{term} + 1 > self.term", self.expr(BOOL, 1)], 2)
+        return [f"require({self.pick(['all', 'any', 'not all'])}({body} {' '.join(f'for {x} in {written(k)}' for x, k in bound)} if {test}))"]
+
+
 @pytest.mark.long
-def test_tlc_agrees_on_quantifiers_that_leave_the_scope(tmp_path: Path) -> None:
-    for protocol, expected in islice((found for found in protocols(False, tmp_path) if "FirstOf" in export(found[0])[0]), 20):
+def test_all_agree_on_quantifiers_that_leave_the_scope(tmp_path: Path) -> None:
+    for protocol, expected in islice((found for found in protocols(False, tmp_path, Seeking) if "FirstOf" in export(found[0])[0]), 25):
         agree(protocol, expected)
+        assert check(protocol).distinct_states == expected.distinct_states
 
 
 def test_a_wrong_end_of_the_scope_is_noticed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
