@@ -6,6 +6,7 @@ import traceback
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
+from dataclasses import astuple
 from itertools import accumulate
 from random import Random
 from typing import Any, TypeAlias
@@ -191,21 +192,14 @@ class Recorder:
 
 def _call(event: events.Event) -> Move:
     """The method of Cluster that causes an event, and its arguments."""
-    host = event.host
     match event:
         case events.BeginWrite():
-            return ("begin", host)
+            return ("begin", event.host)
         case events.FinishWrite():
-            return ("finish", host)
-        case events.Propose(command=command):
-            return ("propose", host, command)
-        case events.Read(context=context):
-            return ("read", host, context)
-        case events.Transfer(target=target):
-            return ("transfer", host, target)
-        case events.ReportSnapshot(follower=follower, delivered=delivered):
-            return ("report", host, follower, delivered)
-        case events.Crash(surviving=surviving):
-            return ("crash", host, surviving)
+            return ("finish", event.host)
+        case events.Compact():
+            return ("compact", event.host)
+        case events.ReportSnapshot():
+            return ("report", *astuple(event))
         case _:
-            return (type(event).__name__.lower(), host)
+            return (type(event).__name__.lower(), *astuple(event))

@@ -11,6 +11,7 @@ from typing import Any, ClassVar, TypeAlias
 from conformance.describe import comment_on_event, describe_event, describe_message
 from conformance.limits import limits_restored, set_limit
 from conformance.progress import PATIENCE, Stuck, World, demand_progress, draw_world, hurried, is_hurried
+from conformance.situations import talk
 from impl.simulation import cluster as simulation
 from impl.simulation import events
 from impl.simulation.host import CommandLog
@@ -230,13 +231,7 @@ class Cluster:
 
     def calm(self, rounds: int = 1) -> None:
         """Nothing fails for some rounds. In each, every node writes and every message arrives."""
-        for _ in range(rounds):
-            for n in self.hosts:
-                self.work(n)
-            for (sender, receiver), waiting in self.links.items():
-                for message in list(waiting):
-                    self.deliver(sender, receiver)
-                    self.arrived(message, True)
+        talk(self, list(self.hosts), rounds)
 
     def recover(self, world: World | None = None) -> bool:
         """The faults of the run end, except those of a world, which the cluster's seed draws by default.

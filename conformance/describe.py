@@ -11,8 +11,9 @@ from impl.paxos import Ballot
 from impl.raft import Entries, Snapshot
 from impl.simulation import events, faults
 from impl.simulation.latency import SECOND
+from model_check.behaviour.wording import listed
 
-_MOST_SENT = 4
+_MOST_NAMED = 4
 _ADDRESS = ("sender", "receiver")
 _SHORT = ("term", "ballot", "entries", "leader_commit", "snapshot", "success", "vote_granted", "pre_vote")
 """The fields of a short description, where they have a value."""
@@ -91,15 +92,16 @@ def _effect(fault: faults.Fault) -> str:
 
 
 def node_names(hosts: Iterable[int]) -> str:
-    """The names of nodes in a row."""
-    return _listed(f"n{host}" for host in hosts)
+    """The names of nodes in a row. If there are many, the rest is counted."""
+    names = [f"n{host}" for host in dict.fromkeys(hosts)]
+    if len(names) > _MOST_NAMED:
+        names[_MOST_NAMED:] = [f"{len(names) - _MOST_NAMED} more"]
+    return listed(names)
 
 
 def comment_on_event(event: events.Event) -> str:
     """What a call of `Cluster` does not say by itself about the event that it causes."""
     match event:
-        case events.Deliver(message=message):
-            return describe_message(message)
         case events.Propose(command=command):
             return repr(command)
         case events.BeginWrite(messages=sent) | events.FinishWrite(messages=sent):
@@ -110,25 +112,11 @@ def comment_on_event(event: events.Event) -> str:
 
 def _sent(sent: Sequence[Any]) -> str:
     """The messages that leave, grouped by kind."""
-    receivers: dict[str, list[str]] = {}
+    receivers: dict[str, list[int]] = {}
     for m in sent:
-        receivers.setdefault(type(m).__name__, []).append(f"n{m.receiver}")
-    kinds = "; ".join(f"{kind} to {_listed(nodes)}" for kind, nodes in receivers.items())
+        receivers.setdefault(type(m).__name__, []).append(m.receiver)
+    kinds = "; ".join(f"{kind} to {node_names(nodes)}" for kind, nodes in receivers.items())
     return f", sends {kinds}" if kinds else ""
-
-
-def _listed(names: Iterable[str]) -> str:
-    """Names in a row, the rest counted."""
-    found = list(dict.fromkeys(names))
-    if len(found) > _MOST_SENT:
-        return f"{', '.join(found[:_MOST_SENT])} and {len(found) - _MOST_SENT} more"
-    return listed(found)
-
-
-def listed(items: Iterable[str]) -> str:
-    """Items in a row, with `and` before the last one."""
-    *first, last = [*items] or [""]
-    return f"{', '.join(first)} and {last}" if first else last
 
 
 def describe_ballot(ballot: Ballot) -> str:

@@ -13,11 +13,11 @@ from copy import deepcopy
 from itertools import product
 from typing import Any
 
-from conformance.describe import listed
 from conformance.progress import leadership
 from conformance.runs import with_settings
 from conformance.situations import elect_among, pass_time, rest, settle, talk
 from conformance.violation import BrokenDuty
+from model_check.behaviour.wording import listed
 from model_check.traces.reasons import Reason
 
 LONG = 60

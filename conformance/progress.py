@@ -33,10 +33,11 @@ from functools import partial
 from random import Random
 from typing import TYPE_CHECKING, Any
 
-from conformance.describe import listed, node_names
+from conformance.describe import node_names
 from conformance.views import describe_node
 from impl.paxos import Phase
 from impl.paxos.quorums import majority
+from model_check.behaviour.wording import listed
 
 if TYPE_CHECKING:
     from conformance.cluster import Cluster

@@ -10,6 +10,7 @@ from typing import Final
 from conformance.describe import name_nodes
 from conformance.violation import NOT_SENT, RefinementViolation
 from model_check.behaviour.refusal import Refusal
+from model_check.traces.reasons import rule_of
 from spec.language.values import show
 from spec.voting import Ballot
 
@@ -80,8 +81,7 @@ def _in_words(text: str, words: Mapping[str, str]) -> str:
 
 def _rule(r: Refusal) -> str:
     """The rule of a guard, or the guard itself."""
-    switched = re.search(r'in_force\("(.+?)"\)', r.conjunct)
-    rule = r.rule or (switched[1] if switched else r.conjunct)
+    rule = rule_of(r) or r.conjunct
     return rule if rule in SENTENCES else f"{r.step.action}: {rule}"
 
 

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import traceback
 from collections import Counter
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import partial
 from random import Random
 from typing import Any, TypeAlias
 
@@ -16,6 +15,7 @@ from conformance.cluster import Cluster, Play
 from conformance.limits import limits_restored
 from conformance.quorums import draw_quorums
 from conformance.schedules import Guide, Player
+from conformance.situations import settle
 from conformance.violation import BrokenDuty, Failure, Outcome
 from impl.simulation.cluster import Cluster as SimulatedCluster
 from impl.simulation.events import Event
@@ -66,9 +66,9 @@ class Runs:
         scenario_settings: The settings of the scenarios.
         workload: What the clients of the simulator do.
         situations: Events that belong together. They happen in random runs, and in short runs of their own.
-        settle: Brings a new cluster to the state in which the situations begin.
         weighted: Whether the implementation accepts other quorum systems than majorities.
         guided_runs: The number of runs in a guided search.
+        make_node: Of a user's Raft: `module:function` or `path/to/file.py:function`.
     """
 
     cluster: type[Cluster]
@@ -78,36 +78,42 @@ class Runs:
     scenario_settings: Mapping[str, Any]
     workload: Workload = Workload()
     situations: Sequence[Situation] = ()
-    settle: Callable[[Any], None] | None = None
     weighted: bool = False
     guided_runs: int = 80
+    make_node: str = ""
 
     @property
     def name(self) -> str:
-        """The name of the implementation: its folder in `impl`."""
-        return self.cluster.protocol.replace("-", "_")
+        """The name of the implementation: its folder in `impl`, or what the user has named."""
+        return self.make_node or self.cluster.protocol.replace("-", "_")
 
     @property
     def place(self) -> str:
         """Where the implementation is."""
-        return f"impl/{self.name}"
+        return self.make_node or f"impl/{self.name}"
 
     def run(self, seed: int, nodes: int) -> Outcome:
         """The runs of one seed, up to the first that fails: short ones, one in which anything may happen, one in simulated time, and guided ones."""
-        kinds: list[Callable[[], Outcome]] = [partial(self.scenario, s, nodes) for s in self.scenarios.get(nodes, ())] if seed < _SCENARIO_SEEDS else []
-        if nodes > 1:
-            kinds += [partial(self.situation, number, seed, nodes) for number in range(len(self.situations))]
-        kinds += [partial(self.chaos, seed, nodes), partial(self.simulation, seed, nodes)]
-        kinds += [partial(self.brief, number, seed, nodes) for number in range(_BRIEF)]
-        if seed in _GUIDED_SEEDS and nodes > 1:
-            guide = Guide(self.cluster, nodes, Random(f"guide {seed}"))
-            kinds += [partial(self.guided, guide, nodes, recover=number % 10 == 9) for number in range(self.guided_runs)]
         total = Outcome(0, 0, runs=0)
-        for kind in kinds:
-            total += kind()
+        for outcome in self._outcomes(seed, nodes):
+            total += outcome
             if total.failure is not None:
                 break
         return total
+
+    def _outcomes(self, seed: int, nodes: int) -> Iterator[Outcome]:
+        if seed < _SCENARIO_SEEDS:
+            yield from (self.scenario(happens, nodes) for happens in self.scenarios.get(nodes, ()))
+        if nodes > 1:
+            yield from (self.situation(number, seed, nodes) for number in range(len(self.situations)))
+        yield self.chaos(seed, nodes)
+        if not self.make_node:  # the simulator runs only Ionian's own implementations
+            yield self.simulation(seed, nodes)
+        # Brief runs end in the middle. To let a cluster recover takes longer than the run, so many of these reach more states of the spec.
+        yield from (self._random_run(f"brief run {number} of {seed}", seed, nodes, _BRIEF_EVENTS, recover=False) for number in range(_BRIEF))
+        if seed in _GUIDED_SEEDS and nodes > 1:
+            guide = Guide(self.cluster, nodes, Random(f"guide {seed}"))
+            yield from (self.guided(guide, nodes, recover=number % 10 == 9) for number in range(self.guided_runs))
 
     def _settings(self, random: Random, nodes: int) -> dict[str, Any]:
         """Random settings of a run, with a quorum system if the implementation has a choice."""
@@ -128,36 +134,26 @@ class Runs:
         return outcome
 
     def situation(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A short run: a situation in a cluster at rest, sometimes after another situation."""
-        random = Random(f"situation {number} of {seed}")
-        cluster = self.cluster(nodes, seed, **self._settings(random, nodes))
-        chaos = Chaos(cluster, random, self.situations)
-
-        def go() -> None:
-            chaos.lower_limits()
-            if self.settle is not None:
-                self.settle(cluster)
-            if random.random() < 0.5:
-                chaos.situation()
-            chaos.situation(self.situations[number])
-            chaos.happened[UNDECIDED] += not cluster.recover()
-
-        return self._followed(go, cluster.checker, cluster.play, chaos.happened)
+        """A short run with one of the situations."""
+        return self._random_run(f"situation {number} of {seed}", seed, nodes, situation=self.situations[number])
 
     def chaos(self, seed: int, nodes: int, count: int = CHAOTIC_EVENTS) -> Outcome:
         """A run in which anything may happen at any time. At its end the faults stop, and the cluster must serve clients again."""
-        return self._chaos(Random(f"chaos {seed}"), seed, nodes, count, recover=True)
+        return self._random_run(f"chaos {seed}", seed, nodes, count)
 
-    def brief(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A run that ends in the middle. To let a cluster recover takes longer than the run, so many of these reach more states of the spec."""
-        return self._chaos(Random(f"brief run {number} of {seed}"), seed, nodes, _BRIEF_EVENTS, recover=False)
-
-    def _chaos(self, random: Random, seed: int, nodes: int, count: int, *, recover: bool) -> Outcome:
+    def _random_run(self, name: str, seed: int, nodes: int, count: int = 0, *, situation: Situation | None = None, recover: bool = True) -> Outcome:
+        """So many random events, or a situation in a cluster at rest, sometimes after another situation. The name seeds the choices."""
+        random = Random(name)
         cluster = self.cluster(nodes, seed, **self._settings(random, nodes))
         chaos = Chaos(cluster, random, self.situations)
 
         def go() -> None:
             chaos.lower_limits()
+            if situation is not None:
+                settle(cluster)
+                if random.random() < 0.5:
+                    chaos.situation()
+                chaos.situation(situation)
             for _ in range(count):
                 chaos.event()
             if recover:

@@ -15,7 +15,7 @@ from random import Random
 from typing import Any, NamedTuple
 
 from conformance.progress import leader_of
-from conformance.situations import MOST_TICKS, rest
+from conformance.situations import MOST_TICKS, propose_many, reboot, rest
 
 _LENGTH = 40
 """The number of random actions in a new schedule. A variation adds half as many."""
@@ -100,8 +100,7 @@ class Player:
                     c.tick(voter)
 
     def _propose(self, n: int, _: Sequence[int]) -> None:
-        for _command in range(1 + len(self.c.moves) % 2):
-            self.c.propose(n)
+        propose_many(self.c, n, 1 + len(self.c.moves) % 2)
 
     def _heartbeat(self, n: int, _: Sequence[int]) -> None:
         self.c.tick(n)
@@ -119,8 +118,7 @@ class Player:
 
     def _reboot(self, n: int, _: Sequence[int]) -> None:
         self.c.begin(n)
-        self.c.crash(n, len(self.c.moves) % 4)
-        self.c.restart(n)
+        reboot(self.c, n, len(self.c.moves) % 4)
 
     def _stall(self, n: int, _: Sequence[int]) -> None:
         self._stalled = 0 if self._stalled else n

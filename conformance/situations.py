@@ -18,6 +18,39 @@ def rest(c: Any, *without: int) -> list[int]:
     return [n for n in c.hosts if n not in without]
 
 
+def reboot(c: Any, n: int, surviving: int = 0) -> None:
+    """A node crashes and restarts. Of an unfinished disk write, the given number of parts survives."""
+    c.crash(n, surviving)
+    c.restart(n)
+
+
+def propose_many(c: Any, n: int, count: int) -> None:
+    """Commands arrive at a node, one after the other."""
+    for _ in range(count):
+        c.propose(n)
+
+
+def tell(c: Any, sender: int, receiver: int) -> None:
+    """The sender writes, all its messages arrive, and the receiver writes."""
+    c.work(sender)
+    c.deliver_all(sender, receiver)
+    c.work(receiver)
+
+
+def answer(c: Any, sender: int, *receivers: int) -> None:
+    """Each receiver in turn gets what the sender has sent, and writes. Its replies arrive."""
+    for n in receivers:
+        c.deliver_all(sender, n)
+        c.work(n)
+        c.deliver_all(n, sender)
+
+
+def round_trip(c: Any, sender: int, *receivers: int) -> None:
+    """The sender writes, and the receivers answer."""
+    c.work(sender)
+    answer(c, sender, *receivers)
+
+
 def talk(c: Any, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()) -> None:
     """The nodes of a group write and hear each other. Messages to and from other nodes wait on their links, and so do some kinds of messages."""
     for _ in range(rounds):
@@ -62,14 +95,18 @@ def settle(c: Any) -> None:
     talk(c, list(c.hosts))
 
 
+def replace_leader(c: Any, leader: int, successor: int | None = None) -> None:
+    """The other nodes elect a new leader, if possible `successor`, and commit a command."""
+    others = rest(c, leader)
+    c.propose(elect_among(c, others, successor))
+    talk(c, others)
+
+
 def deposed_without_notice(c: Any, leader: int, other: int) -> None:
     """The leader is cut off. It still takes commands and reads, while the others elect a new leader and commit more."""
     c.propose(leader)
     c.work(leader)
-    majority = rest(c, leader)
-    successor = elect_among(c, majority, other)
-    c.propose(successor)
-    talk(c, majority)
+    replace_leader(c, leader, other)
     c.read(leader)
     c.propose(leader)
     c.work(leader)
@@ -85,9 +122,7 @@ def read_kept_over_a_loss_of_leadership(c: Any, leader: int, other: int) -> None
     for n in majority:
         c.deliver_all(leader, n)
         c.work(n)
-    successor = elect_among(c, majority, other)
-    c.propose(successor)
-    talk(c, majority)
+    replace_leader(c, leader, other)
     c.read(leader)
     for n in majority:
         c.deliver(n, leader)
@@ -98,11 +133,8 @@ def read_kept_over_a_loss_of_leadership(c: Any, leader: int, other: int) -> None
 def answer_from_before_a_restart(c: Any, leader: int, other: int) -> None:
     """A node's answer arrives after its receiver has crashed, restarted and been elected again."""
     c.propose(leader)
-    c.work(leader)
-    c.deliver_all(leader, other)
-    c.work(other)
-    c.crash(leader)
-    c.restart(leader)
+    tell(c, leader, other)
+    reboot(c, leader)
     elect_among(c, rest(c, other), leader)
     c.propose(leader)
     c.work(leader)
@@ -112,13 +144,11 @@ def answer_from_before_a_restart(c: Any, leader: int, other: int) -> None:
 
 def crash_within_a_write(c: Any, leader: int, other: int) -> None:
     """A node crashes while it writes entries. Some of them are on its disk."""
-    for _ in range(3):
-        c.propose(leader)
+    propose_many(c, leader, 3)
     c.work(leader)
     c.deliver_all(leader, other)
     c.begin(other)
-    c.crash(other, len(c.moves) % 5)
-    c.restart(other)
+    reboot(c, other, len(c.moves) % 5)
     talk(c, [leader, other])
 
 
@@ -129,18 +159,14 @@ def slow_disk_at_the_leader(c: Any, leader: int, other: int) -> None:
     c.propose(leader)
     c.begin(leader)
     for _ in range(2):
-        for n in rest(c, leader):
-            c.deliver_all(leader, n)
-            c.work(n)
-            c.deliver_all(n, leader)
+        answer(c, leader, *rest(c, leader))
     c.finish(leader)
     talk(c, list(c.hosts))
 
 
 def many_commands(c: Any, leader: int, other: int) -> None:
     """More commands arrive than fit into one batch, then none."""
-    for _ in range(6):
-        c.propose(leader)
+    propose_many(c, leader, 6)
     c.propose(other)
     talk(c, list(c.hosts))
 

@@ -12,21 +12,13 @@ from conformance.duties import DUTIES, demand, demand_backpressure
 from conformance.multi_paxos.cluster import Cluster
 from conformance.progress import World
 from conformance.runs import Runs, with_settings
-from conformance.situations import SITUATIONS, pass_time, settle
-from impl.multi_paxos import Role
+from conformance.situations import SITUATIONS, pass_time, reboot, tell
 from spec.multi_paxos import MultiPaxos
 
 SETTINGS = {"election_ticks": 3, "heartbeat_ticks": 2}
 """Short election timeouts."""
 MOST_TICKS = 100
 """A correct node becomes candidate after a few ticks, and needs at most two elections."""
-
-
-def tell(c: Cluster, sender: int, receiver: int) -> None:
-    """The sender writes, all its messages arrive, and the receiver writes."""
-    c.work(sender)
-    c.deliver_all(sender, receiver)
-    c.work(receiver)
 
 
 def ask(c: Cluster, n: int, other: int) -> None:
@@ -38,11 +30,10 @@ def ask(c: Cluster, n: int, other: int) -> None:
 def lead(c: Cluster, n: int, follower: int) -> None:
     """A node becomes leader with the promise of one follower, after as many elections as it needs."""
     for _ in range(MOST_TICKS):
-        node = c.hosts[n].node
-        if node is None or node.role is Role.LEADER:
+        if c.role(n) in ("", "leader"):
             return
         c.tick(n)
-        if node.role is Role.CANDIDATE:
+        if c.role(n) == "candidate":
             ask(c, n, follower)
     rule = "A candidate chooses a ballot above all that it knows of."
     demand(c, False, f"n{n} stood for election for {MOST_TICKS} ticks and n{follower} answered each time, but n{n} does not lead", rule)
@@ -57,8 +48,7 @@ def late_vote(c: Cluster) -> None:
     c.deliver_all(1, 2)
     c.work(2)  # its vote is on the way, and the leader's own is lost
     c.cut(1, 3)
-    c.crash(1)
-    c.restart(1)
+    reboot(c, 1)
     lead(c, 1, 3)
     c.propose(1)
     c.work(1)
@@ -70,8 +60,7 @@ def late_promise(c: Cluster) -> None:
     """A candidate receives a promise for its ballot from before a restart."""
     lead(c, 1, 2)
     tell(c, 1, 3)
-    c.crash(1)
-    c.restart(1)
+    reboot(c, 1)
     pass_time(c, [1], 2 * SETTINGS["election_ticks"])
     tell(c, 3, 1)
     c.propose(1)
@@ -101,8 +90,7 @@ def forgotten_proposal(c: Cluster) -> None:
     c.begin(1)
     c.deliver_all(1, 3)
     c.work(3)
-    c.crash(1)
-    c.restart(1)
+    reboot(c, 1)
     c.isolate(3)
     lead(c, 2, 1)
     c.propose(2)
@@ -151,7 +139,7 @@ def late_request(c: Cluster) -> None:
     """A Prepare arrives again at a follower that has voted in its ballot and restarted."""
     for _ in range(MOST_TICKS):
         c.tick(1)
-        if (node := c.hosts[1].node) is None or node.role is not Role.FOLLOWER:
+        if c.role(1) != "follower":
             break
     c.work(1)
     c.deliver(1, 2, again=True)
@@ -161,8 +149,7 @@ def late_request(c: Cluster) -> None:
     while len(c.links[1, 2]) > 1:
         c.deliver(1, 2, 1)
     c.work(2)
-    c.crash(2)
-    c.restart(2)
+    reboot(c, 2)
     tell(c, 1, 2)
 
 
@@ -208,11 +195,8 @@ def answer_from_before_a_restart(c: Cluster) -> None:
     """The reply to a read arrives after the reader has restarted, and now waits for another read."""
     lead(c, 1, 2)
     c.read(3)
-    c.work(3)
-    c.deliver_all(3, 2)
-    c.work(2)
-    c.crash(3)
-    c.restart(3)
+    tell(c, 3, 2)
+    reboot(c, 3)
     c.propose(1)
     ask(c, 1, 2)
     c.read(3)
@@ -228,8 +212,7 @@ def ballot_before_a_restart(c: Cluster) -> None:
     c.begin(1)
     c.deliver_all(1, 3)
     c.work(3)
-    c.crash(1)
-    c.restart(1)
+    reboot(c, 1)
     lead(c, 1, 2)
     c.propose(1)
     ask(c, 1, 2)
@@ -288,5 +271,5 @@ def draw_settings(random: Random) -> dict[str, Any]:
     }
 
 
-RUNS = Runs(Cluster, MultiPaxos, draw_settings, SCENARIOS, SETTINGS, situations=SITUATIONS, settle=settle, weighted=True)
+RUNS = Runs(Cluster, MultiPaxos, draw_settings, SCENARIOS, SETTINGS, situations=SITUATIONS, weighted=True)
 """How `impl/multi_paxos` is run."""

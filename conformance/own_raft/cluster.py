@@ -146,7 +146,7 @@ class Cluster(cluster.Cluster):
                 if number % (_OFTEN if number < _EAGER else _SELDOM) == 0:
                     self.propose(n, new + b"command %d at node %d" % (number, n))
             self.calm(2)
-            late = {n: host for n, host in late.items() if not any(command.startswith(new) for command, _ in host.completed)}
+            late = {n: host for n, host in late.items() if not any(command.startswith(new) for command in host.committed)}
             if not late or self.calls - start > _MOST_EVENTS:
                 return not late
         wait = f"for {patience} ticks {node_names(up)} {'was' if len(up) == 1 else 'were'} up and could talk, but n{min(late)} committed no new command"

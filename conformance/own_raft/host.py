@@ -62,7 +62,6 @@ class Host:
     def restart(self) -> None:
         """Make the node from its disk."""
         self.sent: list[Sent] = []
-        self.answered: list[bytes] = []
         self._seed_random()
         self.own = self._make_node(self.name, list(map(str, self.header.nodes)), self.disk)
         if self.own is None:
@@ -84,8 +83,7 @@ class Host:
         self._call("propose", command.decode())
 
     def read(self, context: bytes) -> None:
-        """A client's read arrives. Reads are not checked, so it counts as answered."""
-        self.answered.append(context)
+        """A client's read arrives. Reads are not checked."""
 
     def receive(self, message: Sent) -> None:
         """A message arrives."""
@@ -107,9 +105,9 @@ class Host:
         return None if self.own is None else SimpleNamespace(role=SimpleNamespace(value=self.own.role), current_term=self.own.term)
 
     @property
-    def completed(self) -> list[tuple[bytes, None]]:
+    def committed(self) -> list[bytes]:
         """The committed commands."""
-        return [] if self.own is None else [(str(command).encode(), None) for _, command in self.log()[: self.own.commit_index]]
+        return [] if self.own is None else [str(command).encode() for _, command in self.log()[: self.own.commit_index]]
 
     def describe(self) -> str:
         """The state, in a line."""

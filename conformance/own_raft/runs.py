@@ -3,43 +3,15 @@
 from __future__ import annotations
 
 import traceback
-from dataclasses import dataclass
 from random import Random
 from typing import Any
 
 from conformance.own_raft.cluster import Cluster
 from conformance.own_raft.situations import SITUATIONS
 from conformance.runs import Runs
-from conformance.situations import settle
-from conformance.violation import Outcome
 from model_check.behaviour.explain import shown_place
 from spec.any_raft import AnyRaft
 from spec.language.errors import IonianError
-
-
-@dataclass(frozen=True)
-class OwnRuns(Runs):
-    """Runs of a user's Raft.
-
-    Attributes:
-        make_node: `module:function` or `path/to/file.py:function`.
-    """
-
-    make_node: str = ""
-
-    @property
-    def name(self) -> str:
-        """What the user has named."""
-        return self.make_node
-
-    @property
-    def place(self) -> str:
-        """The same."""
-        return self.make_node
-
-    def simulation(self, seed: int, nodes: int) -> Outcome:
-        """None: the simulator runs only Ionian's own implementations."""
-        return Outcome(0, 0, runs=0)
 
 
 def runs_of(make_node: str) -> Runs:
@@ -58,4 +30,4 @@ def runs_of(make_node: str) -> Runs:
     def draw_settings(random: Random) -> dict[str, Any]:
         return {"make_node": make_node, **({} if random.random() < 0.5 else {"crashes": False})}
 
-    return OwnRuns(Cluster, AnyRaft, draw_settings, {}, {}, situations=SITUATIONS, settle=settle, guided_runs=0, make_node=make_node)
+    return Runs(Cluster, AnyRaft, draw_settings, {}, {}, situations=SITUATIONS, guided_runs=0, make_node=make_node)

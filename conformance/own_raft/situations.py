@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from conformance.situations import SITUATIONS as OF_LOGS
-from conformance.situations import elect_among, rest, talk
+from conformance.situations import elect_among, propose_many, reboot, rest, talk
 
 _MANY = 12
 """More entries than fit into one message of small implementations."""
@@ -22,18 +22,14 @@ def lead(c: Any, leader: int, group: list[int], ticks: int = _SOME) -> None:
 def many_refusals_at_once(c: Any, leader: int, other: int) -> None:
     """A leader is cut off and appends many entries. Later its refusals arrive together, so the next AppendEntries covers only entries before these."""
     majority = rest(c, leader)
-    for _ in range(_MANY):
-        c.propose(leader)
+    propose_many(c, leader, _MANY)
     lead(c, leader, list(c.hosts))
-    for _ in range(_MANY):
-        c.propose(leader)
+    propose_many(c, leader, _MANY)
     for _ in range(2):  # the second leader does not know where the logs part
         successor = elect_among(c, majority, other)
-        for _ in range(_MANY):
-            c.propose(successor)
+        propose_many(c, successor, _MANY)
         lead(c, successor, majority)
-        c.crash(successor)
-        c.restart(successor)
+        reboot(c, successor)
     successor = elect_among(c, majority, other)
     c.propose(successor)
     lead(c, successor, majority)
@@ -52,8 +48,7 @@ def many_refusals_at_once(c: Any, leader: int, other: int) -> None:
 
 def acknowledgement_of_replaced_entries(c: Any, leader: int, other: int) -> None:
     """Another node has acknowledged entries that were then replaced. The answer arrives when the leader leads again. It takes five nodes."""
-    for _ in range(_SOME):
-        c.propose(leader)
+    propose_many(c, leader, _SOME)
     c.tick(leader)
     c.deliver_all(leader, other)
     majority = rest(c, leader, other)
@@ -63,11 +58,9 @@ def acknowledgement_of_replaced_entries(c: Any, leader: int, other: int) -> None
     c.propose(successor)
     lead(c, successor, majority)
     lead(c, successor, [successor, leader])
-    c.crash(successor)
-    c.restart(successor)
+    reboot(c, successor)
     elect_among(c, rest(c, other), leader)
-    for _ in range(2 * _SOME):
-        c.propose(leader)
+    propose_many(c, leader, 2 * _SOME)
     lead(c, leader, [leader, successor])
     c.deliver_all(other, leader)
 

@@ -11,13 +11,13 @@ from collections.abc import Mapping
 from typing import Any
 
 from conformance.checker import HUGE
-from conformance.describe import listed
 from conformance.paxos.acceptors import PaxosChecker
 from conformance.paxos.mapping import CheckedNode, stored, translate
 from conformance.paxos.translation import Translation
 from conformance.search import Candidates
 from impl.simulation import events
 from model_check.behaviour.run import Run
+from model_check.behaviour.wording import listed
 from spec.consensus import Value
 from spec.language import Scope
 from spec.language.values import sort_key

@@ -11,6 +11,7 @@ from typing import Any
 from conformance.paxos.cluster import Cluster
 from conformance.progress import World
 from conformance.runs import Runs
+from conformance.situations import answer, reboot, rest
 from impl.simulation.workload import Workload
 from spec.paxos import Paxos
 
@@ -21,13 +22,9 @@ SETTINGS = {"retry_ticks": 1, "backoff_ticks": 1}
 def ask(c: Cluster, proposer: int, *acceptors: int) -> None:
     """The proposer's messages reach some acceptors, in the given order, and their replies arrive. Its other messages are lost."""
     c.work(proposer)
-    for a in c.hosts:
-        if a not in acceptors:
-            c.cut(proposer, a)
-    for a in acceptors:
-        c.deliver_all(proposer, a)
-        c.work(a)
-        c.deliver_all(a, proposer)
+    for a in rest(c, *acceptors):
+        c.cut(proposer, a)
+    answer(c, proposer, *acceptors)
 
 
 def two_votes(c: Cluster) -> None:
@@ -38,8 +35,7 @@ def two_votes(c: Cluster) -> None:
     c.propose(2)
     ask(c, 2, 2, 3)
     ask(c, 2, 3)
-    c.crash(1)
-    c.restart(1)
+    reboot(c, 1)
     c.propose(1)
     ask(c, 1, 1, 3)
     ask(c, 1, 1, 3)
@@ -51,8 +47,7 @@ def ballot_before_a_restart(c: Cluster) -> None:
         c.propose(1)
         ask(c, 1, 2, 3)
         c.work(1)
-        c.crash(1)
-        c.restart(1)
+        reboot(c, 1)
         for a in c.hosts:
             c.cut(1, a)
 

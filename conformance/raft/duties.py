@@ -7,7 +7,7 @@ from conformance.duties import LONG, commands_in, demand, demand_backpressure, s
 from conformance.progress import leadership
 from conformance.raft.cluster import Cluster
 from conformance.runs import with_settings
-from conformance.situations import pass_time, rest, talk
+from conformance.situations import pass_time, rest, round_trip, talk
 from model_check.traces.raft_rules import NAMED
 from spec.raft import Node
 
@@ -23,14 +23,6 @@ def demand_commit(c: Cluster, rule: str) -> None:
     demand(c, found >= index, f"n1 has commit_index {found}, but a majority has acknowledged the entries up to {index}", rule)
 
 
-def replicate(c: Cluster, follower: int) -> None:
-    """The follower receives all that node 1 has sent, and its answers arrive."""
-    c.work(1)
-    c.deliver_all(1, follower)
-    c.work(follower)
-    c.deliver_all(follower, 1)
-
-
 def old_acknowledgement(c: Cluster) -> None:
     """A follower's acknowledgements arrive in the wrong order. The older one takes nothing back."""
     c.elect(1)
@@ -41,7 +33,7 @@ def old_acknowledgement(c: Cluster) -> None:
         c.work(2)
     c.deliver(2, 1, 1)
     c.deliver(2, 1)
-    replicate(c, 3)
+    round_trip(c, 1, 3)
     demand_commit(c, MATCH_IS_HIGHEST)
 
 
@@ -49,12 +41,12 @@ def refusal_after_an_acknowledgement(c: Cluster) -> None:
     """A follower has acknowledged an entry, and refuses a later one, because the one between was lost. What it has acknowledged still counts."""
     c.elect(1)
     c.propose(1)
-    replicate(c, 2)
+    round_trip(c, 1, 2)
     c.propose(1)
     c.work(1)
     c.lose(1, 2)
     c.propose(1)
-    replicate(c, 2)
+    round_trip(c, 1, 2)
     c.work(1)
     c.deliver(1, 3)
     c.work(3)

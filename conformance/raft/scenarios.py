@@ -12,7 +12,7 @@ from conformance.raft.cluster import Cluster
 from conformance.raft.duties import DUTIES
 from conformance.raft.situations import SITUATIONS, snapshot_under_way
 from conformance.runs import Runs, with_settings
-from conformance.situations import MOST_TICKS, settle, talk
+from conformance.situations import MOST_TICKS, answer, propose_many, reboot, round_trip, talk, tell
 from impl.raft.messages import InstallSnapshot
 from spec.deployed_raft import DeployedRaft
 
@@ -20,7 +20,7 @@ SETTINGS = {"election_ticks": 3, "pre_vote": False, "check_quorum": False}
 """Short election timeouts, and no pre-votes."""
 
 
-def tell(c: Cluster, sender: int, receiver: int) -> None:
+def flush(c: Cluster, sender: int, receiver: int) -> None:
     """The sender writes, and all its messages arrive except snapshots."""
     c.work(sender)
     waiting = c.links[sender, receiver]
@@ -42,13 +42,13 @@ def old_snapshot(c: Cluster) -> None:
     c.report(1, 3)
     c.propose(1)
     for _ in range(4):
-        tell(c, 3, 1)
+        flush(c, 3, 1)
         c.tick(1)
-        tell(c, 1, 3)
+        flush(c, 1, 3)
     c.compact(3)
     c.propose(1)
-    tell(c, 1, 2)
-    tell(c, 2, 1)
+    flush(c, 1, 2)
+    flush(c, 2, 1)
     while len(c.links[1, 3]) > 1:
         c.lose(1, 3, 1)
     c.propose(1)
@@ -57,8 +57,8 @@ def old_snapshot(c: Cluster) -> None:
         if c.hosts[3].disk.storage.last_index() >= held + 2:
             break
         c.tick(1)
-        tell(c, 1, 3)
-        tell(c, 3, 1)
+        flush(c, 1, 3)
+        flush(c, 3, 1)
     c.deliver(1, 3)
     c.calm(3)
 
@@ -90,10 +90,7 @@ def read_in_a_minority(c: Cluster) -> None:
     wait(c, 3)
     talk(c, (3, 4, 5), 6)
     c.read(1)
-    c.work(1)
-    c.deliver_all(1, 2)
-    c.work(2)
-    c.deliver_all(2, 1)
+    round_trip(c, 1, 2)
     c.work(1)
 
 
@@ -106,8 +103,8 @@ def replaced_while_written(c: Cluster) -> None:
     c.cut(1, 3)
     wait(c, 2)
     for _ in range(3):
-        tell(c, 2, 3)
-        tell(c, 3, 2)
+        flush(c, 2, 3)
+        flush(c, 3, 2)
     c.work(2)
     c.deliver_all(2, 1)
     c.finish(1)
@@ -130,7 +127,7 @@ def snapshot_within_the_log(c: Cluster) -> None:
         c.lose(3, 1, 1)
     c.deliver(1, 2)
     c.deliver(1, 2)
-    tell(c, 2, 1)
+    flush(c, 2, 1)
     c.work(1)
     c.work(1)
     c.compact(1)
@@ -138,7 +135,7 @@ def snapshot_within_the_log(c: Cluster) -> None:
     c.deliver(3, 1)
     c.work(1)
     c.deliver(1, 2)
-    tell(c, 2, 1)
+    flush(c, 2, 1)
     for _ in range(3):
         c.work(1)
         c.tick(1)
@@ -158,8 +155,8 @@ def answer_of_an_earlier_term(c: Cluster) -> None:
     for candidate, other in ((3, 1), (1, 3)):
         wait(c, candidate)
         for _ in range(3):
-            tell(c, candidate, other)
-            tell(c, other, candidate)
+            flush(c, candidate, other)
+            flush(c, other, candidate)
     c.deliver_all(2, 1)
     c.work(1)
 
@@ -167,11 +164,7 @@ def answer_of_an_earlier_term(c: Cluster) -> None:
 def stand(c: Cluster, n: int, voters: tuple[int, ...]) -> None:
     """Node n stands for election, and only these voters hear of it."""
     wait(c, n)
-    c.work(n)
-    for voter in voters:
-        c.deliver_all(n, voter)
-        c.work(voter)
-        c.deliver_all(voter, n)
+    round_trip(c, n, *voters)
     c.work(n)
 
 
@@ -179,22 +172,17 @@ def acknowledgement_of_replaced_entries(c: Cluster) -> None:
     """Node 1 leads again. Then node 2's reply from its first term arrives, for entries that node 1 no longer has. It must not count for newer ones."""
     c.elect(1)
     c.calm(2)
-    for _ in range(3):
-        c.propose(1)
-    c.work(1)
-    c.deliver_all(1, 2)
-    c.work(2)
+    propose_many(c, 1, 3)
+    tell(c, 1, 2)
     for receiver in (3, 4, 5):
         c.cut(1, receiver)
     stand(c, 3, (4, 5))
     for _ in range(4):
-        tell(c, 3, 1)
+        flush(c, 3, 1)
         c.deliver_all(1, 3)
         c.tick(3)
     stand(c, 1, (3, 4))
-    c.deliver_all(1, 3)
-    c.work(3)
-    c.deliver_all(3, 1)
+    answer(c, 1, 3)
     c.deliver_all(2, 1)
     c.work(1)
 
@@ -204,8 +192,7 @@ def longer_but_older_log(c: Cluster) -> None:
     c.elect(1)
     c.propose_batch(1)
     c.work(1)
-    c.crash(1)
-    c.restart(1)
+    reboot(c, 1)
     c.isolate(1)
     c.stand(2)
     talk(c, (2, 3), 4)
@@ -258,5 +245,5 @@ def draw_settings(random: Random) -> dict[str, Any]:
     }
 
 
-RUNS = Runs(Cluster, DeployedRaft, draw_settings, SCENARIOS, SETTINGS, situations=SITUATIONS, settle=settle)
+RUNS = Runs(Cluster, DeployedRaft, draw_settings, SCENARIOS, SETTINGS, situations=SITUATIONS)
 """How `impl/raft` is run."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from conformance.raft.cluster import Cluster
 from conformance.situations import SITUATIONS as OF_LOGS
-from conformance.situations import deposed_without_notice, elect_among, rest, talk
+from conformance.situations import deposed_without_notice, elect_among, reboot, replace_leader, rest, talk
 from impl.raft.messages import InstallSnapshot
 
 
@@ -19,8 +19,7 @@ def request_from_before_a_restart(c: Cluster, leader: int, other: int) -> None:
     """A leader restarts and is elected again. Only then its old request for a read is answered. The answer arrives during a new read, when others lead."""
     c.read(leader)
     c.work(leader)
-    c.crash(leader)
-    c.restart(leader)
+    reboot(c, leader)
     elect_among(c, rest(c, other), leader)
     c.work(leader)
     for position in reversed(range(len(c.links[leader, other]))):
@@ -36,10 +35,7 @@ def cut_off_as_it_hands_over(c: Cluster, leader: int, other: int) -> None:
     c.transfer(leader, other)
     c.work(leader)
     c.deliver_all(leader, other)
-    majority = rest(c, leader)
-    successor = elect_among(c, majority, other)
-    c.propose(successor)
-    talk(c, majority)
+    replace_leader(c, leader, other)
     c.read(leader)
     c.propose(leader)
     c.work(leader)
@@ -90,17 +86,14 @@ def crash_while_a_snapshot_is_written(c: Cluster, leader: int, other: int) -> No
     snapshot_under_way(c, leader, other)
     talk(c, [leader, other], 1)
     c.begin(other)
-    c.crash(other, len(c.moves) % 3)
-    c.restart(other)
+    reboot(c, other, len(c.moves) % 3)
 
 
 def snapshot_of_an_old_leader(c: Cluster, leader: int, other: int) -> None:
     """A snapshot arrives after its sender has crashed and another node leads."""
     snapshot_under_way(c, leader, other)
     c.crash(leader)
-    successor = elect_among(c, rest(c, leader))
-    c.propose(successor)
-    talk(c, rest(c, leader))
+    replace_leader(c, leader)
     c.deliver_all(leader, other)
     c.work(other)
 

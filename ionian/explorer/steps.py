@@ -16,6 +16,7 @@ from model_check.behaviour.explain import Focus, evaluate, text_of
 from model_check.behaviour.lanes import Lanes
 from model_check.behaviour.refusal import Refusal, false_helpers, nearest_refusal, refusal
 from model_check.behaviour.rule_notes import false_values
+from model_check.traces.reasons import rule_of
 from spec.language import Map, Protocol, Seq, State, Step, Window, ir
 from spec.language.errors import ForbiddenByRule
 from spec.language.source import comment_above
@@ -193,7 +194,7 @@ def _explained(protocol: Protocol, act: ir.Action, reason: Refusal, what: str, l
         why = comment or (f"It is false that {denied}." if denied else _must(reason.focus))
     section = re.search(r"\(([^()]*(?:[Ss]ection|Figure)[^()]*)\)", comment) or re.search(r"\(([^()]*(?:[Ss]ection|Figure)[^()]*)\)", act.doc)
     shown = ", ".join(f"{words(name)} = {plain(value)}" for name, value in values)
-    rule = reason.rule or "".join(re.findall(r'in_force\("(.+?)"\)', reason.conjunct)[:1])
+    rule = rule_of(reason)
     return Impossible(what, lane, re.sub(r" \((?:[^()]*(?:[Ss]ection|Figure)[^()]*)\)", "", why), shown, section[1] if section else "", reason.place, rule)
 
 

@@ -21,6 +21,7 @@ from ionian.report.recording import SHOWN_STEPS, Divergence, Event, Recording, r
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.refusal import Refusal
 from model_check.behaviour.wording import counted, number
+from model_check.traces.reasons import guard_text
 
 _SCREEN = 23
 """Lines of a small terminal, without the next prompt."""
@@ -76,6 +77,10 @@ def print_failure(out: Console, failure: Failure, *, full: bool = False) -> None
         _print_code(out, failure)
     else:
         _print_events(out, failure)
+    if isinstance(error, Stuck) and error.since:  # the call that repeats this is `recover`
+        put(out, "clients are served until this happens:", 2)
+        for line in error.since:
+            put(out, line, 4)
     out.print()
     if isinstance(error, Stuck):
         _print_stuck(out, failure.play, error)
@@ -94,7 +99,6 @@ def _print_code(out: Console, failure: Failure) -> None:
     put(out, "The run as Python; paste it to step through the implementation:", 0, style="bold")
     for line in failure.as_code().splitlines():
         out.print(line, soft_wrap=True)
-    _print_since(out, failure.error)
 
 
 def _print_events(out: Console, failure: Failure) -> None:
@@ -119,15 +123,6 @@ def _print_events(out: Console, failure: Failure) -> None:
         put(out, "...", 2)
     for line in reversed(shown):
         put(out, line, 2)
-    _print_since(out, failure.error)
-
-
-def _print_since(out: Console, error: Exception) -> None:
-    """Print what has happened since a stuck cluster served its last client. The call that repeats it is `recover`."""
-    if isinstance(error, Stuck) and error.since:
-        put(out, "clients are served until this happens:", 2)
-        for line in error.since:
-            put(out, line, 4)
 
 
 def _print_stuck(out: Console, play: Play, error: Stuck) -> None:
@@ -206,10 +201,9 @@ def _print_state(out: Console, failure: Failure, d: RefinementViolation) -> None
 
 def _guard(r: Refusal) -> list[str]:
     """A guard that fails, and its values."""
-    condition = re.sub(r' or not in_force\(".+?"\)', "", r.conjunct)
     given = f" where {' and '.join(r.given)}" if r.given else ""
     values = ", ".join(f"{name} = {value}" for name, value in r.values)
-    return [f"{condition}{given} is false", *([f"with {values}"] if values else [])]
+    return [f"{guard_text(r.conjunct)}{given} is false", *([f"with {values}"] if values else [])]
 
 
 def _words(d: RefinementViolation, lines: Sequence[str]) -> list[str]:

@@ -1,6 +1,8 @@
-"""Numbers, counts and durations in a readable form."""
+"""Numbers, counts, lists and durations in a readable form."""
 
 from __future__ import annotations
+
+from collections.abc import Iterable
 
 
 def number(count: int) -> str:
@@ -11,6 +13,12 @@ def number(count: int) -> str:
 def counted(count: int, noun: str, plural: str = "") -> str:
     """A number with its noun: `1 seed`, `20 seeds`, `3 entries`."""
     return f"{number(count)} {noun if count == 1 else plural or f'{noun}s'}"
+
+
+def listed(items: Iterable[str]) -> str:
+    """Items in a row: `a`, `a and b`, `a, b and c`."""
+    *first, last = [*items] or [""]
+    return f"{', '.join(first)} and {last}" if first else last
 
 
 def duration(seconds: float) -> str:

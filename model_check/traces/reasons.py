@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Sequence
 from typing import Any, NamedTuple
 
 from model_check.behaviour.refusal import Refusal
+from model_check.behaviour.wording import listed
 from model_check.traces import raft_rules
 from model_check.traces.raft_rules import NAMED
 from model_check.traces.verdict import TraceMismatch
@@ -88,11 +89,6 @@ def refused_by_guard(refusal: Refusal, node: str, deed: str, words: Callable[[st
     return TraceMismatch(refusal.step.action, refusal.conjunct, why, refusal.place, NAMED.get(rule_of(refusal), ""))
 
 
-def joined(parts: Sequence[str]) -> str:
-    """`a`, `a and b`, `a, b and c`."""
-    return " and ".join([", ".join(parts[:-1]), parts[-1]]) if len(parts) > 1 else "".join(parts)
-
-
 def entries(first: int, last: int) -> str:
     """`entry 3`, `entries 3 to 5`."""
     return f"entry {first}" if first == last else f"entries {first} to {last}"
@@ -106,7 +102,7 @@ def without_majority(
     if 2 * len(named) > len(voters):
         rule, voters, of = "a joint configuration needs both majorities", old_voters, "old voters"
         named = [name for name in voters if name in supporters]
-    who = f" ({joined(named)})" if named else ""
+    who = f" ({listed(named)})" if named else ""
     return Reason(f"{deed}: it {has} only {len(named)} of {len(voters)} {of}{who}, and a majority is {len(voters) // 2 + 1}", NAMED[rule])
 
 
@@ -118,7 +114,7 @@ def wrong_fields(message: str, differences: Sequence[tuple[str, Any, Any]]) -> s
 
 def two_values(differences: Sequence[tuple[str, Any, Any]]) -> tuple[str, str]:
     """The two sides of a list of differences: `term 1 and index 3`, `term 2 and index 4`."""
-    return joined([f"{name} {short(a)}" for name, a, _ in differences]), joined([f"{name} {short(b)}" for name, _, b in differences])
+    return listed([f"{name} {short(a)}" for name, a, _ in differences]), listed([f"{name} {short(b)}" for name, _, b in differences])
 
 
 def short(value: Any) -> str:

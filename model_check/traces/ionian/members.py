@@ -15,9 +15,10 @@ import functools
 from collections.abc import Iterable, Sequence
 from itertools import combinations, product
 
+from model_check.behaviour.wording import listed
 from model_check.traces.ionian.lines import Configuration, Header, ShownEntry
 from model_check.traces.raft_rules import CHANGE_AFTER_COMMIT, JOINT_CHANGE, NAMED, TERM_BEFORE_CHANGE
-from model_check.traces.reasons import Reason, joined
+from model_check.traces.reasons import Reason
 from spec.replicated_log import Entry
 
 
@@ -77,13 +78,13 @@ def broken_rule(name: str, index: int, old: Configuration, new: Configuration, c
     if index > commit_index:
         return Reason(f"{name} must not append another change of members yet: the one at entry {index} is not committed", CHANGE_AFTER_COMMIT)
     if old.old_voters and (changed or new.old_voters):
-        return Reason(f"{name} must first end the joint configuration: the next one must have the voters {joined([*map(str, old.voters)])}", JOINT_CHANGE)
+        return Reason(f"{name} must first end the joint configuration: the next one must have the voters {listed(map(str, old.voters))}", JOINT_CHANGE)
     if new.old_voters and {*new.old_voters} != {*old.voters}:
-        return Reason(f"{name} must begin the joint configuration with the old_voters {joined([*map(str, old.voters)])}", JOINT_CHANGE)
+        return Reason(f"{name} must begin the joint configuration with the old_voters {listed(map(str, old.voters))}", JOINT_CHANGE)
     if old.old_voters or new.old_voters or not changed:
         return None
     if len(changed) > 1:
-        why = f"{name} must not change {joined(changed)} at once: this needs a joint configuration"
+        why = f"{name} must not change {listed(changed)} at once: this needs a joint configuration"
         return Reason(why, NAMED["a simple change concerns one voter"])
     if not commits_own_term:
         return Reason(f"{name} must not change the members yet: it has not committed an entry of its term", TERM_BEFORE_CHANGE)
