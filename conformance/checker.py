@@ -7,12 +7,11 @@ from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 from typing import Any, TypeAlias
 
 from conformance.describe import describe_event
-from conformance.search import Candidates, StepSearch
+from conformance.search import StepSearch
 from conformance.violation import NO_MESSAGE, NOT_SENT, Difference, RefinementViolation
 from impl.simulation import events
 from model_check.behaviour.effects import place_of_change
 from model_check.behaviour.run import Run
-from model_check.traces.reasons import Reason
 from spec.language import Step
 from spec.language.errors import IonianError
 from spec.language.values import show
@@ -41,6 +40,10 @@ class Unreadable(IonianError):
         )
 
 
+class WrongEvent(Exception):
+    """The present event is wrong, and no variable of the spec shows it. The checker turns the message into a RefinementViolation."""
+
+
 class RefinementChecker(ABC):
     """Follows the events of an implementation with steps of its spec.
 
@@ -48,20 +51,17 @@ class RefinementChecker(ABC):
 
     Args:
         search: takes the steps.
+        legend: gives what the values of the spec stand for in the implementation.
     """
 
-    def __init__(self, search: StepSearch) -> None:
-        self.search, self.run = search, search.run
+    def __init__(self, search: StepSearch, legend: Callable[[], Mapping[str, str]]) -> None:
+        self.search, self.run, self.legend = search, search.run, legend
         self.events = 0
         """How many events have happened."""
 
     @abstractmethod
     def __call__(self, event: events.Event) -> None:
         """Check the state after an event. RefinementViolation if no steps of the spec lead there."""
-
-    @abstractmethod
-    def legend(self) -> Mapping[str, str]:
-        """What the values of the spec stand for in the implementation."""
 
     @abstractmethod
     def abstract_state(self) -> Hashable:
@@ -73,44 +73,24 @@ class RefinementChecker(ABC):
         self.run.back(mark)
         return steps
 
-    def describe_violation(
-        self,
-        event: events.Event,
-        steps: Sequence[Step],
-        differences: Sequence[Difference],
-        note: str = "",
-        *,
-        changes: list[str],
-        reason: Reason | None,
-        node: Any,
-        candidates: Callable[[], Candidates],
-    ) -> RefinementViolation:
-        """Describe an event that the spec does not allow.
+    def describe_violation(self, event: events.Event, steps: Sequence[Step], differences: Sequence[Difference], note: str) -> RefinementViolation:
+        """Describe an event that the spec does not allow. The checker of a protocol adds what else it knows.
 
         Args:
-            event: the event. The run is in the state before it.
+            event: the event.
             steps: the steps that were tried for it.
             differences: what differs after them.
             note: what is wrong, where the variables of the spec do not show it.
-            changes: what the event changed, a line for each variable.
-            reason: what is wrong and which rule forbids it, where that is known.
-            node: the node, as the spec names it.
-            candidates: arguments for other steps.
         """
-        variables = [d.variable for d in differences]
-        refusals = list(self.search.refusals)
         return RefinementViolation(
             self.events,
             describe_event(event),
-            changes,
-            [str(step) for step in steps],
-            refusals,
-            differences,
-            close=[] if steps or refusals else self.search.closest_steps(variables, candidates(), node),
+            steps=[str(step) for step in steps],
+            refusals=list(self.search.refusals),
+            differences=differences,
             note=note,
             words=self.legend(),
-            reason=reason,
-            place=place_of_change(self.run.protocol.ir, steps, variables[0]) if variables else "",
+            place=place_of_change(self.run.protocol.ir, steps, differences[0].variable) if differences else "",
         )
 
 

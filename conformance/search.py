@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-import functools
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from itertools import islice, product
 from typing import Any, ClassVar, TypeAlias
 
-from model_check.behaviour import effects
 from model_check.behaviour.refusal import Refusal
 from model_check.behaviour.run import Run
-from spec.language import Protocol, ir
+from spec.language import ir
 
 DEPTH = 3
 BUDGET = 4_000
@@ -85,7 +83,7 @@ class StepSearch:
             self.refusals.append(furthest)
         return False
 
-    def reach(self, goal: Callable[[], bool], candidates: Candidates, node: Any, without: Collection[str] = ()) -> bool:
+    def reach(self, goal: Callable[[], bool], candidates: Candidates, node: Any, without: Collection[str]) -> bool:
         """Take as few steps of one node as reach a goal. If no sequence tried does, take none and return False.
 
         Args:
@@ -135,10 +133,10 @@ class StepSearch:
         return found
 
     def _choices(self, act: ir.Action, candidates: Candidates, node: Any) -> Iterator[tuple[Any, ...]]:
-        """Arguments for a step of a given node."""
-        own = _acting_nodes(type(self.run.protocol))[act.name]  # type: ignore[arg-type]  # classes are hashable
-        domains = [(node,) if binder.name == own else candidates.get(_class(binder), ()) for binder in act.parameters]
-        yield from islice(product(*domains), _TRIED)
+        """Arguments for a step of a given Raft node."""
+        _, *others = act.parameters  # the first one is the node
+        domains = [candidates.get(binder.type.cls, ()) for binder in others]  # type: ignore[attr-defined]  # sorts and records
+        yield from islice(product([node], *domains), _TRIED)
 
     def _try(self, act: ir.Action, arguments: tuple[Any, ...]) -> CloseStep:
         """What a step would change, or why it is refused; the run stays as it is."""
@@ -146,22 +144,10 @@ class StepSearch:
         if not self.run.take(act.name, *arguments):
             refusal = self.run.refusal(act.name, *arguments)
             return CloseStep(str(refusal.step), refusal)
-        changed = tuple(dict.fromkeys(name for name, _ in sorted(self.run.touched(mark), key=lambda t: t[0])))
+        changed = tuple(sorted({name for name, _ in self.run.touched(mark)}))
         step = str(self.run.steps[-1])
         self.run.back(mark)
         return CloseStep(step, None, changed)
-
-
-@functools.cache
-def _acting_nodes(protocol: type[Protocol]) -> dict[str, str | None]:
-    """The parameter for the node that takes the step, for each action of a spec."""
-    return {act.name: effects.acting_node(act) for act in protocol.ir.actions}
-
-
-def _class(binder: ir.Binder) -> type:
-    """The class of a parameter's candidates; quorums are sets."""
-    found: type = getattr(binder.type, "cls", frozenset)
-    return found
 
 
 def _line(refusal: Refusal) -> int:

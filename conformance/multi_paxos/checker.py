@@ -18,14 +18,12 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any
 
-from conformance.checker import HUGE
-from conformance.multi_paxos.mapping import CheckedNode, NothingProposed, SpecMessage, slot, stored, translate
+from conformance.checker import HUGE, WrongEvent
+from conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
 from conformance.paxos.acceptors import PaxosChecker
 from conformance.paxos.translation import Translation
 from conformance.reads import Reads
-from conformance.search import Candidates
 from conformance.violation import sent_before_written
 from impl.multi_paxos import Commands, messages
 from impl.multi_paxos import Run as RunOfSlots
@@ -35,9 +33,7 @@ from model_check.behaviour.wording import counted
 from spec.consensus import Value
 from spec.consensus_log import Slot
 from spec.language import Scope
-from spec.language.values import sort_key
 from spec.multi_paxos import Accept, MultiPaxos
-from spec.paxos import Prepare
 from spec.voting import Ballot
 
 SLOTS = 8
@@ -56,14 +52,13 @@ class Checker(PaxosChecker):
     def __init__(self, hosts: Mapping[int, CheckedNode]) -> None:
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)
         self.slots, self.hosts = SLOTS, hosts
-        super().__init__(self._empty_run(translation), translation, CheckedNode)
+        super().__init__(self._empty_run(translation), translation, CheckedNode, Accept)
         self.reads = Reads()
         self._writing: dict[int, Sequence[RunOfSlots]] = {}
         """The votes that each node is writing."""
         self._chosen: list[Value] = []
         """What is chosen in the slots from the first on, up to the first gap."""
         self._in_slots: dict[Slot, Value] = {}
-        self._accepts: dict[tuple[Ballot, Slot], Accept] = {}
         self._times_chosen: Counter[Value] = Counter()
 
     def check(self, event: events.Event) -> None:
@@ -80,24 +75,8 @@ class Checker(PaxosChecker):
                 self.reads.asked(context, len(self._chosen))
             case events.Deliver(message=messages.Propose(commands=commands)):
                 self.arrived.update(commands)
-            case _:
-                pass
 
-    def arguments(self) -> Candidates:
-        """Quorums, and the requests of the latest ballots."""
-        requests = [m for variable in ("prepares", "accepts") for m in sorted(self.run.peek(variable), key=sort_key)[-16:]]
-        return {frozenset: self.translation.quorums, **{cls: [m for m in requests if type(m) is cls] for cls in (Prepare, Accept)}}
-
-    def request(self, ballot: Ballot, value: Value, *slots: Slot) -> Accept:
-        """The Accept that a vote answers."""
-        found = self._accept_in(ballot, slots[0])
-        return found if found is not None and found.value == value else Accept(ballot, slots[0], value)
-
-    def proposal(self, m: Accept) -> tuple[Any, ...]:
-        """The arguments of `phase_2a` for an Accept, without the quorum."""
-        return m.ballot, m.slot, m.value
-
-    def choose(self, event: events.Event, m: Accept) -> None:
+    def choose(self, m: Accept) -> None:
         """A quorum has voted for a proposal."""
         if m.slot in self._in_slots:
             return
@@ -108,7 +87,7 @@ class Checker(PaxosChecker):
         times, command = self._times_chosen[m.value], self.translation.command(m.value)
         if command and times > self.arrived[command]:
             sent = counted(self.arrived[command], "time")
-            raise self.violation(self.run.mark(), event, f"{command!r} was chosen in {counted(times, 'slot')}, but arrived only {sent}")
+            raise WrongEvent(f"{command!r} was chosen in {counted(times, 'slot')}, but arrived only {sent}")
 
     def _empty_run(self, translation: Translation) -> Run:
         scope = Scope(acceptor=len(self.hosts), ballot=HUGE, slot=self.slots, value=HUGE)
@@ -124,15 +103,12 @@ class Checker(PaxosChecker):
         for m in self._once_for_all_nodes(sent):
             if isinstance(m, (messages.Prepare, messages.Accept)):
                 self._check_ballot(event, m)
-            try:
-                translated += translate(m, self.translation, self._accept_in, self.slots)
-            except NothingProposed as error:
-                raise self.violation(self.run.mark(), event, str(error)) from None
+            translated += translate(m, self.translation, self._accept_in, self.slots)
         if translated or type(event) is not events.BeginWrite:
             self.follow(event, a, translated, stored(host, a, self.translation, written))
         claimed = max((getattr(m, "commit_index", 0) for m in sent), default=0)
         if claimed > len(self._chosen):
-            raise self.violation(self.run.mark(), event, f"n{event.host} reports slots up to {claimed} as chosen, but only slots up to {len(self._chosen)} are")
+            raise WrongEvent(f"n{event.host} reports slots up to {claimed} as chosen, but only slots up to {len(self._chosen)} are")
 
     @staticmethod
     def _once_for_all_nodes(sent: Iterable[messages.Message]) -> Iterator[messages.Message]:
@@ -149,9 +125,7 @@ class Checker(PaxosChecker):
         on_disk = self.hosts[event.host].disk.storage.max_bal
         if on_disk is None or on_disk < m.ballot:
             early = type(event) is events.BeginWrite
-            raise self.violation(
-                self.run.mark(), event, sent_before_written([m]) if early else f"n{event.host} sent {type(m).__name__}, but its ballot is not on its disk"
-            )
+            raise WrongEvent(sent_before_written([m]) if early else f"n{event.host} sent {type(m).__name__}, but its ballot is not on its disk")
 
     def _check_ready(self, event: events.Event) -> None:
         """Check what a node applies, and which reads it answers."""
@@ -159,30 +133,24 @@ class Checker(PaxosChecker):
         ready = host.writing
         assert ready is not None, "a Ready was handed out"
         self._writing[host.id] = ready.votes
-        wrong = self.reads.wrong(ready.read_states)
         if ready.committed is not None:
-            wrong = self._wrongly_applied(host, ready.committed) or wrong
-        if wrong:
-            raise self.violation(self.run.mark(), event, wrong)
+            self._check_applied(host, ready.committed)
+        if wrong := self.reads.wrong(ready.read_states):
+            raise WrongEvent(wrong)
 
-    def _wrongly_applied(self, host: CheckedNode, committed: Commands) -> str:
-        """What is wrong with the commands that a node applies; empty if nothing is."""
+    def _check_applied(self, host: CheckedNode, committed: Commands) -> None:
+        """A node applies the commands that were chosen, in the order of their slots."""
         following = host.applied_index + 1
         if committed.first_slot != following:
-            does = f"applies slot {committed.first_slot:,} after slot {host.applied_index:,}"
-            return f"n{host.id} {does}; " + (f"it must apply slot {following:,} first" if committed.first_slot > following else "it must apply each slot once")
+            duty = f"slot {following:,} first" if committed.first_slot > following else "each slot once"
+            raise WrongEvent(f"n{host.id} applies slot {committed.first_slot:,} after slot {host.applied_index:,}; it must apply {duty}")
         for s, command in enumerate(committed.commands, following):
             if s > len(self._chosen) or self._chosen[s - 1] != self.translation.value(command):
-                return f"n{host.id} applies {command!r} in slot {s}, where it was not chosen"
-        return ""
+                raise WrongEvent(f"n{host.id} applies {command!r} in slot {s}, where it was not chosen")
 
     def _accept_in(self, b: Ballot, s: Slot) -> Accept | None:
         """What a ballot proposes for a slot."""
-        known = self._accepts.get((b, s))
-        if known is None:
-            for known in self.run.peek("accepts").where(("ballot", "slot"), (b, s)):
-                self._accepts[b, s] = known
-        return known
+        return next(iter(self.run.peek("accepts").where(("ballot", "slot"), (b, s))), None)
 
     def _make_room(self, event: events.Event, sent: Sequence[messages.Message], written: Sequence[RunOfSlots]) -> None:
         """Give the spec more slots if an event needs them."""
@@ -190,13 +158,12 @@ class Checker(PaxosChecker):
         if needed <= self.slots:
             return
         if needed > MOST_SLOTS:
-            raise self.violation(self.run.mark(), event, f"n{event.host} uses slot {needed:,}; a run is checked up to slot {MOST_SLOTS:,}")
+            raise WrongEvent(f"n{event.host} uses slot {needed:,}; a run is checked up to slot {MOST_SLOTS:,}")
         while self.slots < needed:
             self.slots *= 2
         wider = self._empty_run(self.translation)
-        for step in self.run.steps:
-            taken = wider.take(step.action, *(value for _, value in step.arguments))
-            assert taken, "slots are independent"
+        taken = wider.take_all(self.run.steps)
+        assert taken, "slots are independent"
         self.run = self.search.run = wider
 
 

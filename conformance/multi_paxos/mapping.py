@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Protocol, TypeAlias
 
-from conformance.checker import Cells
+from conformance.checker import Cells, WrongEvent
 from conformance.describe import describe_ballot
 from conformance.paxos.translation import Translation
 from impl.multi_paxos import MemoryStorage, Ready, Vote, messages
@@ -26,10 +26,6 @@ from spec.paxos import Prepare, Proposal
 from spec.voting import Acceptor, Ballot
 
 SpecMessage: TypeAlias = Prepare | Promise | Accept | Accepted
-
-
-class NothingProposed(ValueError):
-    """A node has accepted what nobody proposed."""
 
 
 class CheckedNode(Protocol):
@@ -89,7 +85,7 @@ def translate(
         slots: the number of slots in the spec.
 
     Raises:
-        NothingProposed: an Accepted is for a slot in which its ballot proposes nothing.
+        WrongEvent: an Accepted is for a slot in which its ballot proposes nothing.
     """
     match m:
         case messages.Prepare(ballot=ballot):
@@ -106,7 +102,5 @@ def translate(
             a, b = translation.acceptor(sender), translation.ballot(ballot)
             for s in range(first, last + 1):
                 if (accept := accept_in(b, slot(s))) is None:
-                    raise NothingProposed(f"n{sender} accepted slot {s} in ballot {describe_ballot(ballot)}, but this ballot proposes nothing there")
+                    raise WrongEvent(f"n{sender} accepted slot {s} in ballot {describe_ballot(ballot)}, but this ballot proposes nothing there")
                 yield "accepteds", Accepted(a, b, slot(s), accept.value)
-        case _:
-            return

@@ -24,20 +24,18 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from collections import Counter
-from collections.abc import Hashable, Iterable, Mapping, Sequence
-from dataclasses import fields, is_dataclass
+from collections.abc import Hashable, Iterable
+from dataclasses import replace
 from itertools import islice
-from types import MappingProxyType
 from typing import Any, TypeAlias
 
-from conformance.checker import Cells, RefinementChecker, Sent, Unreadable, changed_cells, different_cells, key_of
+from conformance.checker import Cells, RefinementChecker, Sent, Unreadable, WrongEvent, changed_cells, different_cells, key_of
 from conformance.paxos.translation import Translation
-from conformance.search import Candidates, StepSearch
-from conformance.violation import NO_MESSAGE, NOT_SENT, Difference, RefinementViolation, sent_before_written, wrong_message
+from conformance.search import StepSearch
+from conformance.violation import NO_MESSAGE, NOT_SENT, Difference, sent_before_written, wrong_message
 from impl.simulation import events
 from model_check.behaviour.run import Run
 from model_check.traces.reasons import Reason
-from spec.consensus import Value
 from spec.language import Step as TakenStep
 from spec.paxos import Prepare
 from spec.voting import Acceptor, Ballot
@@ -56,11 +54,12 @@ class PaxosChecker(RefinementChecker):
         run: the run of the spec.
         translation: the names of the spec for what the implementation speaks of.
         contract: the class that lists what is read of a node.
+        accept: the class of the spec's Accept.
     """
 
-    def __init__(self, run: Run, translation: Translation, contract: type) -> None:
-        super().__init__(StepSearch(run))
-        self.translation, self.contract = translation, contract
+    def __init__(self, run: Run, translation: Translation, contract: type, accept: type) -> None:
+        super().__init__(StepSearch(run), translation.legend)
+        self.translation, self.contract, self.accept = translation, contract, accept
         self.arrived: Counter[bytes] = Counter()
         """How often each command has arrived at a node, from a client or from another node."""
         self.voters: dict[Any, set[Acceptor]] = {}
@@ -70,12 +69,14 @@ class PaxosChecker(RefinementChecker):
         """Check the state after an event."""
         self.events += 1
         if self.events == 1 and (separate := self.translation.separate_quorums()):
-            raise self.violation(self.run.mark(), event, f"{separate} are quorums without a common member, so two values could be chosen")
+            raise self.describe_violation(event, [], [], f"{separate} are quorums without a common member, so two values could be chosen")
         if isinstance(event, (events.Propose, events.ProposeBatch)):
             self.arrived.update([event.command] if isinstance(event, events.Propose) else event.commands)
             return
         try:
             self.check(event)
+        except WrongEvent as wrong:
+            raise self.describe_violation(event, [], [], str(wrong)) from None
         except AttributeError as error:
             if type(error.obj).__module__.partition(".")[0] in OUR_PACKAGES:
                 raise
@@ -83,27 +84,11 @@ class PaxosChecker(RefinementChecker):
 
     @abstractmethod
     def check(self, event: events.Event) -> None:
-        """Check the state after an event that is not a client's command."""
+        """Check the state after an event that is not a client's command. May raise WrongEvent."""
 
     @abstractmethod
-    def arguments(self) -> Candidates:
-        """Arguments for other steps, besides what an event itself speaks of: quorums and requests."""
-
-    @abstractmethod
-    def request(self, ballot: Ballot, value: Value, *slot: Any) -> Any:
-        """The Accept of the spec that a vote answers."""
-
-    @abstractmethod
-    def proposal(self, m: Any) -> tuple[Any, ...]:
-        """The arguments of `phase_2a` for an Accept, without the quorum."""
-
-    @abstractmethod
-    def choose(self, event: events.Event, m: Any) -> None:
+    def choose(self, m: Any) -> None:
         """A quorum has voted for a proposal."""
-
-    def legend(self) -> Mapping[str, str]:
-        """What acceptors, ballots and values of the spec stand for."""
-        return self.translation.legend()
 
     def abstract_state(self) -> Hashable:
         """For each acceptor: the rank of its ballot, whether the ballot is its own, and for which of the three latest proposals it has voted."""
@@ -129,7 +114,7 @@ class PaxosChecker(RefinementChecker):
         if not missing and not changed:
             return
         steps = dict.fromkeys([*map(self._step_for, missing), *self._steps_to(a, changed), *self._reported_votes(a, missing)])
-        ordered = [step for step in sorted(steps, key=_rank) if not (self._is_late(a, step) and self._take_earlier(event, a, step))]
+        ordered = [step for step in sorted(steps, key=_rank) if not (self._is_late(a, step) and self._take_earlier(a, step))]
         mark = run.mark()
         for step in ordered:
             self._take(event, a, step)
@@ -139,7 +124,9 @@ class PaxosChecker(RefinementChecker):
         early = _replies(event.messages) if differences and isinstance(event, events.BeginWrite) else []
         differences += [d for variable, m in missing if m not in run.peek(variable) for d in self._unknown_message(variable, m)]
         if differences:
-            raise self.violation(mark, event, sent_before_written(early), differences, stored, sent)
+            found = self.describe_violation(event, self.undo(mark), differences, sent_before_written(early))
+            wrong = wrong_message(f"n{event.host}", differences)
+            raise replace(found, changes=changed_cells(run, stored), reason=Reason(wrong, "") if wrong else None)
         self.search.refusals.clear()
 
     def _step_for(self, sent: tuple[str, Any]) -> Step:
@@ -153,7 +140,7 @@ class PaxosChecker(RefinementChecker):
             case "accepts":
                 return m.ballot, PROPOSE, m
             case _:
-                return m.ballot, VOTE, self.request(m.ballot, m.value, *([m.slot] if hasattr(m, "slot") else []))
+                return m.ballot, VOTE, self.accept(m.ballot, *_slot(m), m.value)
 
     def _steps_to(self, a: Acceptor, changed: Cells) -> Iterable[Step]:
         """The steps that lead to a state on disk. A node may write its own ballot or vote before it asks the others, or crash before it does."""
@@ -161,7 +148,7 @@ class PaxosChecker(RefinementChecker):
         vote: Any
         for (variable, keys), vote in changed.items():
             if variable == "max_vote" and vote is not None:
-                m = self.request(vote.ballot, vote.value, *keys[1:])
+                m = self.accept(vote.ballot, *keys[1:], vote.value)
                 voted.add(m.ballot)
                 if self.translation.is_own(a, m.ballot) and m not in run.peek("accepts"):
                     yield m.ballot, PROPOSE, m
@@ -180,7 +167,7 @@ class PaxosChecker(RefinementChecker):
         for variable, m in sent:
             vote = m.highest_vote if variable == "promises" else None
             if vote is not None and (promised is None or promised <= vote.ballot):
-                keys = (a, m.slot) if hasattr(m, "slot") else (a,)
+                keys = (a, *_slot(m))
                 if vote != self.run.peek("max_vote", *keys):
                     yield from self._steps_to(a, {("max_vote", keys): vote})
 
@@ -190,19 +177,19 @@ class PaxosChecker(RefinementChecker):
         if action == PREPARE:
             self.search.take(action, m.ballot)
         elif action == PROPOSE:
-            arguments, command = self.proposal(m), self.translation.command(m.value)
+            arguments, command = (m.ballot, *_slot(m), m.value), self.translation.command(m.value)
             if command and not self.arrived[command]:
-                raise self.violation(self.run.mark(), event, f"n{event.host} proposed {command!r}, which no client has sent")
+                raise WrongEvent(f"n{event.host} proposed {command!r}, which no client has sent")
             self.search.take_any(action, [(*arguments, q) for q in self.translation.quorums])
         elif self.search.take(action, a, m) and action == VOTE:
-            self._count(event, a, m)
+            self._count(a, m)
 
-    def _count(self, event: events.Event, a: Acceptor, m: Any) -> None:
+    def _count(self, a: Acceptor, m: Any) -> None:
         """Count a vote."""
         voters = self.voters.setdefault(m, set())
         voters.add(a)
-        if self.translation.is_quorum(voters):
-            self.choose(event, m)
+        if any(quorum <= voters for quorum in self.translation.quorums):
+            self.choose(m)
 
     # --- Late replies
 
@@ -211,27 +198,23 @@ class PaxosChecker(RefinementChecker):
         promised = self.run.peek("max_bal", a)
         return promised is not None and ((step[1] == VOTE and step[0] < promised) or (step[1] == PROMISE and step[0] <= promised))
 
-    def _take_earlier(self, event: events.Event, a: Acceptor, step: Step) -> bool:
+    def _take_earlier(self, a: Acceptor, step: Step) -> bool:
         """Take an acceptor's step before its first one in a higher ballot. False, and the run as before, if that changes any other effect."""
         run, (_, action, m) = self.run, step
         position = next((i for i, other in enumerate(run.steps) if _is_reply_after(other, a, step)), None)
         if position is None:
             return False
-        cells: list[tuple[Any, ...]] = [("max_bal", a)] if action == PROMISE else [("max_bal", a), ("max_vote", a, *self.proposal(m)[1:-1])]
+        cells: list[tuple[Any, ...]] = [("max_bal", a)] if action == PROMISE else [("max_bal", a), ("max_vote", a, *_slot(m))]
         start, end = run.marks()[position], [run.peek(*cell) for cell in cells]
         known, later = run.added(start), self.undo(start)
-        possible = run.take(action, a, m) and self._take_again(later)
+        possible = run.take(action, a, m) and run.take_all(later)
         if possible and end == [run.peek(*cell) for cell in cells] and all(member in run.peek(name) for name, _, member in known):
             if action == VOTE:
-                self._count(event, a, m)
+                self._count(a, m)
             return True
         run.back(start)
-        self._take_again(later)
+        run.take_all(later)
         return False
-
-    def _take_again(self, steps: Iterable[TakenStep]) -> bool:
-        """Take steps that were undone; whether all are enabled."""
-        return all(self.run.take(step.action, *(value for _, value in step.arguments)) for step in steps)
 
     # --- Violations
 
@@ -242,31 +225,10 @@ class PaxosChecker(RefinementChecker):
         instead = (other for other in self.run.peek(variable) if all(getattr(other, name) == getattr(m, name) for name in same))
         yield from (Difference(variable, "", other, NOT_SENT) for other in islice(instead, 1))
 
-    def violation(
-        self, mark: int, event: events.Event, note: str = "", differences: Sequence[Difference] = (), stored: Cells = MappingProxyType({}), sent: Sent = ()
-    ) -> RefinementViolation:
-        """Describe an event that the spec does not allow. Afterwards the run is in the state before the event."""
-        steps = self.undo(mark)
-        wrong = wrong_message(f"n{event.host}", differences)
-        return self.describe_violation(
-            event,
-            steps,
-            differences,
-            note,
-            changes=changed_cells(self.run, stored),
-            reason=Reason(wrong, "") if wrong else None,
-            node=self.translation.acceptor(event.host),
-            candidates=lambda: self._candidates(stored, sent),
-        )
 
-    def _candidates(self, stored: Cells, sent: Sent) -> Candidates:
-        """Arguments for other steps."""
-        found: dict[type, dict[Any, None]] = {}
-        for value in (*(k for _, keys in stored for k in keys), *stored.values(), *(m for _, m in sent)):
-            _collect(value, found)
-        for cls, values in self.arguments().items():
-            found.setdefault(cls, {}).update(dict.fromkeys(values))
-        return {cls: list(values) for cls, values in found.items()}
+def _slot(m: Any) -> tuple[Any, ...]:
+    """The slot of a message of Multi-Paxos; nothing for Single-Decree Paxos."""
+    return (m.slot,) if hasattr(m, "slot") else ()
 
 
 def _replies(sent: Iterable[Any]) -> list[Any]:
@@ -284,11 +246,3 @@ def _is_reply_after(other: TakenStep, a: Acceptor, step: Step) -> bool:
     if other.action not in (PROMISE, VOTE) or other.arguments[0][1] != a:
         return False
     return (other.arguments[1][1].ballot, other.action) > _rank(step)
-
-
-def _collect(value: Any, found: dict[type, dict[Any, None]]) -> None:
-    """A value and all that its fields hold, by class."""
-    if value is not None:
-        found.setdefault(type(value), {})[value] = None
-        for field in fields(value) if is_dataclass(value) and not isinstance(value, type) else ():
-            _collect(getattr(value, field.name), found)

@@ -8,21 +8,16 @@ chosen must be chosen: a quorum has voted for it in one ballot.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
-from conformance.checker import HUGE
+from conformance.checker import HUGE, WrongEvent
 from conformance.paxos.acceptors import PaxosChecker
 from conformance.paxos.mapping import CheckedNode, stored, translate
 from conformance.paxos.translation import Translation
-from conformance.search import Candidates
 from impl.simulation import events
 from model_check.behaviour.run import Run
 from model_check.behaviour.wording import listed
-from spec.consensus import Value
 from spec.language import Scope
-from spec.language.values import sort_key
-from spec.paxos import Accept, Paxos, Prepare
-from spec.voting import Ballot
+from spec.paxos import Accept, Paxos
 
 
 class Checker(PaxosChecker):
@@ -35,7 +30,7 @@ class Checker(PaxosChecker):
     def __init__(self, hosts: Mapping[int, CheckedNode]) -> None:
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)
         spec = Paxos(Scope(acceptor=len(hosts), ballot=HUGE, value=HUGE), quorums={"acceptor": translation.quorum_system})
-        super().__init__(Run(spec), translation, CheckedNode)
+        super().__init__(Run(spec), translation, CheckedNode, Accept)
         self.hosts = hosts
         self._chosen: set[bytes] = set()
 
@@ -53,25 +48,9 @@ class Checker(PaxosChecker):
             case _:
                 chosen = None if host.node is None else host.node.chosen
                 if chosen is not None and chosen not in self._chosen:
-                    raise self.violation(self.run.mark(), event, f"n{host.id} takes {chosen!r} as chosen, but {self._support(chosen)}")
+                    raise WrongEvent(f"n{host.id} takes {chosen!r} as chosen, but {self._support(chosen)}")
 
-    def arguments(self) -> Candidates:
-        """Quorums, and all requests."""
-        return {
-            frozenset: self.translation.quorums,
-            Prepare: sorted(self.run.peek("prepares"), key=sort_key),
-            Accept: sorted(self.run.peek("accepts"), key=sort_key),
-        }
-
-    def request(self, ballot: Ballot, value: Value, *_: Any) -> Accept:
-        """The Accept that a vote answers."""
-        return Accept(ballot, value)
-
-    def proposal(self, m: Accept) -> tuple[Any, ...]:
-        """The arguments of `phase_2a` for an Accept, without the quorum."""
-        return m.ballot, m.value
-
-    def choose(self, _: events.Event, m: Accept) -> None:
+    def choose(self, m: Accept) -> None:
         """A quorum has voted for a proposal."""
         self._chosen.add(self.translation.command(m.value))
 

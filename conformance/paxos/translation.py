@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Set as AbstractSet
 
 from conformance.describe import describe_ballot
 from impl import paxos as impl
@@ -26,8 +25,6 @@ class Translation:
         self._values: dict[bytes, Value] = {}
         self._commands: list[bytes] = []
         self._ballots: dict[impl.Ballot, Ballot] = {}
-        self._proposals: dict[tuple[impl.Ballot, bytes], Proposal] = {}
-        self._known: dict[frozenset[Acceptor], bool] = {}
         self.quorums = _minimal_quorums(self._acceptors, system)
 
     def legend(self) -> dict[str, str]:
@@ -36,14 +33,6 @@ class Translation:
         ballots = {f"ballot={number}": describe_ballot(ballot) for ballot, number in sorted(self._ballots.items())}
         values = {repr(v): repr(command) if command else "the no-op" for command, v in self._values.items()}
         return acceptors | ballots | values
-
-    def is_quorum(self, members: AbstractSet[Acceptor]) -> bool:
-        """Whether these include a quorum."""
-        key = frozenset(members)
-        known = self._known.get(key)
-        if known is None:
-            known = self._known[key] = any(q <= key for q in self.quorums)
-        return known
 
     def quorum_system(self, _: int) -> tuple[frozenset[int], ...]:
         """The quorums, as the spec takes them."""
@@ -84,10 +73,7 @@ class Translation:
 
     def proposal(self, b: impl.Ballot, command: bytes) -> Proposal:
         """A vote."""
-        found = self._proposals.get((b, command))
-        if found is None:
-            found = self._proposals[b, command] = Proposal(self.ballot(b), self.value(command))
-        return found
+        return Proposal(self.ballot(b), self.value(command))
 
     def vote(self, p: impl.Proposal | None) -> Proposal | None:
         """A vote, or none."""

@@ -6,14 +6,14 @@ from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from conformance.checker import HUGE, RefinementChecker
+from conformance.checker import HUGE, RefinementChecker, WrongEvent
 from conformance.describe import describe_event
 from conformance.raft.comparison import Comparison
 from conformance.raft.crashes import explain_crash
-from conformance.raft.mapping import ClusterState, NodeState, View, view_of
+from conformance.raft.mapping import NodeState, View, snapshot_index, view_of
 from conformance.raft.reasons import Append, explain_differences
 from conformance.raft.steps import HANDLERS, NodeEvent, RaftSearch
-from conformance.raft.translation import Translation, UnknownPrefix
+from conformance.raft.translation import Translation
 from conformance.reads import Reads
 from conformance.search import Candidates
 from conformance.violation import Difference, RefinementViolation, sent_before_written
@@ -45,9 +45,8 @@ class TrackedNode:
     """The events since the last Ready."""
     writing: list[NodeEvent] = field(default_factory=list)
     """The events of the Ready that is being written. They count when the write has finished."""
-    writing_view: View | None = None
-    """The node when it handed out this Ready."""
-    ready: Ready | None = None
+    handed_out: tuple[Ready, View] | None = None
+    """This Ready, and the node when it handed it out."""
 
 
 class Checker(RefinementChecker):
@@ -62,13 +61,12 @@ class Checker(RefinementChecker):
     def __init__(self, hosts: Mapping[int, RaftHost]) -> None:
         run = Run(DeployedRaft(Scope(node=len(hosts), term=HUGE, index=HUGE, value=HUGE)))
         self.translation = Translation(lambda: run.peek("committed"))
-        super().__init__(RaftSearch(run, self.translation))
-        nodes = {n: NodeState(host, Node(n - 1), view_of(_node(host))) for n, host in hosts.items()}
-        self.state = ClusterState(self.translation, nodes)
-        self.comparison = Comparison(self.run, self.state)
+        super().__init__(RaftSearch(run, self.translation), self.translation.legend)
+        self.nodes = {n: NodeState(host, Node(n - 1), view_of(_node(host))) for n, host in hosts.items()}
+        self.comparison = Comparison(self.run, self.translation, self.nodes.values())
         self.reads = Reads()
         self._empty = 0
-        self._tracked = {n: TrackedNode(s, s.view) for n, s in nodes.items()}
+        self._tracked = {n: TrackedNode(s, s.view) for n, s in self.nodes.items()}
         self._handlers: dict[type, Callable[[TrackedNode, Any], None]] = {
             events.BeginWrite: self._begin_write,
             events.FinishWrite: self._finish_write,
@@ -86,16 +84,12 @@ class Checker(RefinementChecker):
             self._empty = 0
         try:
             self._handlers.get(type(event), self._queue)(tracked, event)
-        except UnknownPrefix as error:
+        except WrongEvent as error:
             raise self._violation(tracked, self.run.mark(), event, note=str(error)) from None
-
-    def legend(self) -> Mapping[str, str]:
-        """What the values of the spec stand for."""
-        return self.translation.legend()
 
     def abstract_state(self) -> Hashable:
         """For each node: whether it leads, the ranks of its log by last term and by length, and whether its log conflicts with the most recent one."""
-        logs = {s.node: self.run.peek("log", s.node) for s in self.state.nodes.values()}
+        logs = {s.node: self.run.peek("log", s.node) for s in self.nodes.values()}
         ends = {n: (log[-1].term if log else 0, len(log)) for n, log in logs.items()}
         terms, lengths = (sorted({*column}) for column in zip(*ends.values(), strict=True))
         best = logs[max(ends, key=ends.__getitem__)]
@@ -129,8 +123,7 @@ class Checker(RefinementChecker):
         s, ready = t.state, t.state.host.writing
         assert ready is not None, "begin_write has queued a Ready"
         self._queue(t, event)  # the node may do work in `ready`
-        t.ready = ready
-        t.writing, t.pending, t.writing_view = t.pending, [], t.view
+        t.writing, t.pending, t.handed_out = t.pending, [], (ready, t.view)
         mark, leads = self._begin(), t.view.role is Role.LEADER
         # To the spec, an AppendEntries that waits for the write is one that the network delays.
         sent = event.messages + [m for m in ready.messages_after_write if isinstance(m, Append)]
@@ -154,11 +147,9 @@ class Checker(RefinementChecker):
 
     def _finish_write(self, t: TrackedNode, event: events.FinishWrite) -> None:
         """The last Ready is on disk, and its replies leave."""
-        s, ready = t.state, t.ready
-        assert ready is not None, "a write has begun"
-        assert t.writing_view is not None, "a write has begun"
-        batch, view = t.writing, t.writing_view
-        t.writing, t.writing_view, t.ready = [], None, None
+        assert t.handed_out is not None, "a write has begun"
+        s, batch, (ready, view) = t.state, t.writing, t.handed_out
+        t.writing, t.handed_out = [], None
         mark = self._begin()
         self._explain(t, batch, event.messages)
         self.search.acknowledge(s, event.messages)
@@ -173,15 +164,14 @@ class Checker(RefinementChecker):
     def _crash(self, t: TrackedNode, event: events.Crash) -> None:
         """Everything that is not on disk is lost."""
         s = t.state
-        batch, t.pending, t.writing, t.writing_view, t.ready = t.writing, [], [], None, None
+        batch, t.pending, t.writing, t.handed_out = t.writing, [], [], None
         mark = self._begin()
         s.unwritten = None
         torn = [e for e in batch if e.changed]
         explain_crash(self.search, s, torn)
-        snapshot = s.host.disk.storage.snapshot()
         storage = s.host.disk.storage
         hard_state, last = storage.hard_state(), storage.last_index()
-        covered = snapshot.last_index if snapshot is not None else 0
+        covered = int(snapshot_index(s))
         s.view = View(hard_state.current_term, hard_state.voted_for, Role.FOLLOWER, covered, last, storage.term(last))
         s.commit_index = s.applied = covered
         self.comparison.note(s, 1)
@@ -245,16 +235,11 @@ class Checker(RefinementChecker):
             return RefinementViolation(self.events, note=note)
         s, view, reached = t.state, after or t.state.view, self.run.state
         steps = self.undo(mark)
-        found = self.describe_violation(
-            event,
-            steps,
-            differences,
-            note,
-            changes=self.comparison.changes(s, after, sent),
-            reason=explain_differences(differences, self.run, reached, view, s.node, event, batch),
-            node=s.node,
-            candidates=lambda: self._candidates(t, batch, view),
-        )
+        found = self.describe_violation(event, steps, differences, note)
+        found.changes = self.comparison.changes(s, after, sent)
+        found.reason = explain_differences(differences, self.run, reached, view, s.node, event, batch)
+        if not steps and not found.refusals:
+            found.close = self.search.closest_steps([d.variable for d in differences], self._candidates(t, batch, view), s.node)
         found.number = number or self.events
         found.since = [f"event {e.number}, {describe_event(e.event)}" for e in batch if e.event is not event]
         found.false_helpers = [d for step in steps[-1:] for d in false_helpers(self.run.protocol, reached, step)]
@@ -266,7 +251,7 @@ class Checker(RefinementChecker):
         """Arguments for other steps of a node."""
         translated = [s[1] for e in batch if e.message is not None and (s := self.translation.translate(e.message)) is not None]
         candidates: dict[type, list[object]] = {
-            Node: [s.node for s in self.state.nodes.values() if s is not t.state],
+            Node: [s.node for s in self.nodes.values() if s is not t.state],
             Term: [Term(view.current_term)],
             Index: [Index(i) for i in sorted({view.commit_index, view.last_index})],
             Value: [self.translation.value(command) for e in batch if e.appended is not None for command in e.appended.commands[:1]],

@@ -7,16 +7,18 @@ it). So it is enough to compare this node, in its log the positions that were wr
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from conformance.checker import changed_cells, different_cells, unknown_messages
 from conformance.raft import mapping
-from conformance.raft.mapping import ClusterState, NodeState, View
+from conformance.raft.mapping import NodeState, View
 from conformance.raft.steps import NodeEvent
+from conformance.raft.translation import Translation
 from conformance.violation import Difference
 from impl.raft import Ready, messages
 from model_check.behaviour.run import Run
 from model_check.behaviour.wording import counted
+from model_check.traces.ionian.given_disks import common_length
 from spec.language.values import show
 from spec.replicated_log import Entry
 
@@ -26,9 +28,9 @@ UNCHANGED = 1 << 62
 class Comparison:
     """Compares one cluster with one run of the spec."""
 
-    def __init__(self, run: Run, state: ClusterState) -> None:
-        self.run, self.state = run, state
-        self._low = {s.node: UNCHANGED for s in state.nodes.values()}
+    def __init__(self, run: Run, translation: Translation, nodes: Iterable[NodeState]) -> None:
+        self.run, self.translation = run, translation
+        self._low = {s.node: UNCHANGED for s in nodes}
         """For each log, the first position written since the last comparison."""
 
     def note(self, s: NodeState, first: int | None) -> None:
@@ -52,24 +54,11 @@ class Comparison:
         A node may know of fewer committed entries than the spec, but not of more.
         """
         run, n = self.run, s.node
-        held = run.peek("log", n)
-        vote = run.peek("voted_for", n)
-        if (
-            run.peek("current_term", n) == view.current_term
-            and (vote if vote is None else vote.number + 1) == view.voted_for
-            and run.peek("role", n) is view.role
-            and s.commit_index <= view.commit_index <= run.peek("commit_index", n)
-            and len(held) == view.last_index
-        ):
-            return []
-        pairs = (
-            ("voted_for", vote, mapping.node(view.voted_for)),
-            ("current_term", run.peek("current_term", n), view.current_term),
-            ("role", run.peek("role", n), view.role),
-            ("log", _entries(len(held)), _entries(view.last_index)),
-        )
-        end = min(len(held), view.last_index) + 1
-        return [Difference(name, repr(n), spec, found, end if name == "log" else 0) for name, spec, found in pairs if spec != found] + self._of_commit(s, view)
+        values = {"voted_for": mapping.node(view.voted_for), "current_term": view.current_term, "role": view.role}
+        found = [Difference(name, repr(n), spec, value) for name, value in values.items() if (spec := run.peek(name, n)) != value]
+        if (held := len(run.peek("log", n))) != view.last_index:
+            found.append(Difference("log", repr(n), _entries(held), _entries(view.last_index), min(held, view.last_index) + 1))
+        return found + self._of_commit(s, view)
 
     def of_node(self, s: NodeState) -> list[Difference]:
         """Compare all variables of one node."""
@@ -89,14 +78,14 @@ class Comparison:
         if len(held) == last < low:
             return []
         start = min(low, len(held) + 1, last + 1) - 1
-        mapped = mapping.log(s, self.state.translation, start + 1)
+        mapped = mapping.log(s, self.translation, start + 1)
         return [] if tuple(held[start:]) == mapped else [_first_difference(s, start, held, mapped)]
 
     def of_messages(self, mark: int, sent: Sequence[messages.Message]) -> list[Difference]:
         """The messages that a node sends and the spec has not sent."""
-        if len(self.state.nodes) == 1:
+        if len(self._low) == 1:
             return []  # a single node sends nothing; in the spec it sends messages to itself
-        return unknown_messages(self.run, mark, self.state.translation.translate_all(sent))
+        return unknown_messages(self.run, mark, self.translation.translate_all(sent))
 
     def applied(self, s: NodeState, ready: Ready) -> str:
         """What is wrong with the entries that a node applies; empty if they are the next committed ones."""
@@ -111,7 +100,7 @@ class Comparison:
             return f"{name} {wrong}; it had applied the entries up to {s.applied}"
         if last > s.view.commit_index:
             return f"{name} applies entries up to {last}, but has committed only entries up to {s.view.commit_index}"
-        if tuple(self.run.peek("log", s.node)[first - 1 : last]) != self.state.translation.entries(committed):
+        if tuple(self.run.peek("log", s.node)[first - 1 : last]) != self.translation.entries(committed):
             return f"{name} applies other entries at {first}..{last} than its log holds"
         s.applied = last
         return ""
@@ -121,13 +110,13 @@ class Comparison:
     def changes(self, s: NodeState, after: View | None, sent: Sequence[messages.Message]) -> list[str]:
         """What an event changed, a line for each variable. The run must be in the state before the event."""
         run, n, view = self.run, s.node, after or s.view
-        term, vote = (mapping.current_term(s), mapping.voted_for(s)) if after is None else (after.current_term, mapping.node(after.voted_for))
-        values = {"current_term": term, "voted_for": vote, "role": view.role, "commit_index": view.commit_index}
+        shown = after or s.host.disk.storage.hard_state()
+        values = {"current_term": shown.current_term, "voted_for": mapping.node(shown.voted_for), "role": view.role, "commit_index": view.commit_index}
         lines = changed_cells(run, {(name, (n,)): value for name, value in values.items()})
         held = run.peek("log", n)
         if len(held) != view.last_index:
             lines.append(f"log[{n!r}]: {_entries(len(held))} -> {view.last_index}, the last of term {view.last_term}")
-        translated = dict.fromkeys(self.state.translation.translate_all(sent))
+        translated = dict.fromkeys(self.translation.translate_all(sent))
         return lines + [f"{variable}: + {show(m)}" for variable, m in translated if m not in run.peek(variable)]
 
 
@@ -137,5 +126,5 @@ def _entries(count: int) -> str:
 
 def _first_difference(s: NodeState, start: int, held: Sequence[Entry], mapped: Sequence[Entry]) -> Difference:
     there = held[start:]
-    at = next((i for i, (a, b) in enumerate(zip(there, mapped, strict=False)) if a != b), min(len(there), len(mapped)))
+    at = common_length(there, mapped)
     return Difference("log", f"{s.node!r}, from {start + at + 1} on", tuple(there[at : at + 3]), tuple(mapped[at : at + 3]), start + at + 1)

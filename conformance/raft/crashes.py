@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 
 from conformance.raft.mapping import NodeState, last_index, log, node
 from conformance.raft.steps import NodeEvent, RaftSearch
 from impl.raft import Entries, messages
+from model_check.traces.ionian.given_disks import common_length
 from spec.raft import AppendEntries, Role
 from spec.replicated_log import Entry, Index, Term
 
@@ -76,17 +77,7 @@ def _store(search: RaftSearch, s: NodeState, e: NodeEvent, found: tuple[Entry, .
         if s.host.disk.storage.first_index() > append.entries.last:
             search.take("restore_in_silence", n, append)
         return
-    last = append.entries.last if whole else Index(int(append.prev_log_index) + _agreeing(append, found))
-    if last > append.prev_log_index and not (last <= len(log) and log[last - 1] == append.entries[last]):
+    prev = int(append.prev_log_index)
+    last = append.entries.last if whole else Index(prev + common_length(append.entries.entries, found[prev:]))
+    if last > prev and not (last <= len(log) and log[last - 1] == append.entries[last]):
         search.take("store_in_silence", n, append, last)
-
-
-def _agreeing(append: AppendEntries, found: tuple[Entry, ...]) -> int:
-    """How many entries of an AppendEntries, from the first on, are in a log."""
-    there: Iterator[bool] = (a == b for a, b in zip(append.entries.entries, found[int(append.prev_log_index) :], strict=False))
-    count = 0
-    for same in there:
-        if not same:
-            break
-        count += 1
-    return count

@@ -18,9 +18,8 @@ from impl.simulation.raft_host import RaftHost
 from spec import raft as spec
 from spec.replicated_log import Entry, Index, Term
 
-LEADER, CANDIDATE, FOLLOWER = Role.LEADER, Role.CANDIDATE, Role.FOLLOWER
 # A pre-candidate has not started an election, so the spec sees a follower.
-ROLES = {LEADER: spec.Role.LEADER, CANDIDATE: spec.Role.CANDIDATE, FOLLOWER: spec.Role.FOLLOWER, Role.PRE_CANDIDATE: spec.Role.FOLLOWER}
+ROLES = {Role.LEADER: spec.Role.LEADER, Role.CANDIDATE: spec.Role.CANDIDATE, Role.FOLLOWER: spec.Role.FOLLOWER, Role.PRE_CANDIDATE: spec.Role.FOLLOWER}
 
 
 class RaftLog(Protocol):
@@ -85,35 +84,12 @@ class NodeState:
     """The index of the last entry that the state machine has applied."""
 
 
-@dataclass(slots=True)
-class ClusterState:
-    """The state that is mapped."""
-
-    translation: Translation
-    nodes: dict[int, NodeState]
-
-
 def node(n: int | None) -> spec.Node | None:
     """The node of the spec for a node's number."""
     return None if n is None else spec.Node(n - 1)
 
 
 # --- The variables of the spec
-
-
-def current_term(s: NodeState) -> Term:
-    """The term on disk."""
-    return Term(s.host.disk.storage.hard_state().current_term)
-
-
-def voted_for(s: NodeState) -> spec.Node | None:
-    """The vote on disk."""
-    return node(s.host.disk.storage.hard_state().voted_for)
-
-
-def role(s: NodeState) -> spec.Role:
-    """The role; a pre-candidate is a follower."""
-    return s.view.role
 
 
 def log(s: NodeState, translation: Translation, first: int = 1) -> tuple[Entry, ...]:
@@ -143,10 +119,10 @@ def snapshot_index(s: NodeState) -> Index:
 
 def cells(s: NodeState) -> dict[tuple[str, tuple[Any, ...]], object]:
     """The variables of a node that must equal the spec's, except its log."""
-    n = (s.node,)
+    n, on_disk = (s.node,), s.host.disk.storage.hard_state()
     return {
-        ("current_term", n): current_term(s),
-        ("voted_for", n): voted_for(s),
-        ("role", n): role(s),
+        ("current_term", n): Term(on_disk.current_term),
+        ("voted_for", n): node(on_disk.voted_for),
+        ("role", n): s.view.role,
         ("snapshot_index", n): snapshot_index(s),
     }

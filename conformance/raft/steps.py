@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from conformance.raft.mapping import NodeState, View, snapshot_index
-from conformance.raft.translation import Translation
+from conformance.raft.translation import SpecMessage, Translation
 from conformance.search import StepSearch
 from impl.raft import Entries, messages
 from impl.simulation.events import Deliver, Event
@@ -60,55 +60,49 @@ class RaftSearch(StepSearch):
             sent: the messages that leave with the same Ready.
         """
         m = e.message
-        if m is not None:
-            handler = HANDLERS.get(type(m))
-            if handler is not None:
-                handler(self, s, e, m, sent)
+        if m is not None and type(m) in HANDLERS and (translated := self.translation.translate(m)) is not None:
+            HANDLERS[type(m)](self, s, e, m, translated[1], sent)
         if e.changed:
             self.approach(s, e)
 
     # --- The step that handles a message. The spec takes it also where the node ignores the message, if that adds only to what the spec knows.
 
-    def _request_vote(self, s: NodeState, e: NodeEvent, m: messages.RequestVote, sent: Sequence[messages.Message]) -> None:
+    def _request_vote(self, s: NodeState, e: NodeEvent, m: messages.RequestVote, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
         # A denied vote tells only the term.
-        translated = self.translation.translate(m)
         granted = VoteReply(Term(m.term), s.node, Node(m.sender - 1), True)
-        if translated is None or granted in self.run.peek("vote_replies"):
+        if granted in self.run.peek("vote_replies"):
             return
         votes = e.changed and (e.view.current_term, e.view.voted_for) == (m.term, m.sender)
         if votes or ("vote_replies", granted) in self.translation.translate_all(sent):
-            self.take("handle_request_vote", s.node, translated[1])
+            self.take("handle_request_vote", s.node, in_spec)
 
-    def _vote_reply(self, s: NodeState, e: NodeEvent, m: messages.VoteReply, sent: Sequence[messages.Message]) -> None:
-        translated, run, n = self.translation.translate(m), self.run, s.node
-        if translated is None or run.peek("current_term", n) != m.term or run.peek("role", n) is not Role.CANDIDATE:
+    def _vote_reply(self, s: NodeState, e: NodeEvent, m: messages.VoteReply, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
+        run, n = self.run, s.node
+        if run.peek("current_term", n) != m.term or run.peek("role", n) is not Role.CANDIDATE:
             return
         if Node(m.sender - 1) not in run.peek("votes_granted", n):
-            self.take("handle_vote_reply", n, translated[1])
+            self.take("handle_vote_reply", n, in_spec)
 
-    def _append_entries(self, s: NodeState, e: NodeEvent, m: messages.AppendEntries, sent: Sequence[messages.Message]) -> None:
+    def _append_entries(self, s: NodeState, e: NodeEvent, m: messages.AppendEntries, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
         if m.term != e.view.current_term:
             return  # a refusal tells only the term
         if not e.changed:
             reply = AppendReply(Term(m.term), s.node, True, Index(m.prev_log_index + len(m.entries.terms)))
             if reply in self.run.peek("append_replies"):
                 return  # the step would change nothing
-        translated = self.translation.translate(m)
-        assert translated is not None, "the spec has AppendEntries too"
-        self.take("handle_append_entries", s.node, translated[1])
+        self.take("handle_append_entries", s.node, in_spec)
 
-    def _append_reply(self, s: NodeState, e: NodeEvent, m: messages.AppendReply, sent: Sequence[messages.Message]) -> None:
-        translated, run, n = self.translation.translate(m), self.run, s.node
-        if translated is None or run.peek("current_term", n) != m.term or run.peek("role", n) is not LEADER:
+    def _append_reply(self, s: NodeState, e: NodeEvent, m: messages.AppendReply, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
+        run, n = self.run, s.node
+        if run.peek("current_term", n) != m.term or run.peek("role", n) is not LEADER:
             return
         if run.peek("match_index", n, Node(m.sender - 1)) < m.match_index:
-            self.take("handle_append_reply", n, translated[1])
+            self.take("handle_append_reply", n, in_spec)
 
-    def _install_snapshot(self, s: NodeState, e: NodeEvent, m: messages.InstallSnapshot, sent: Sequence[messages.Message]) -> None:
-        translated, view = self.translation.translate(m), e.view
-        assert translated is not None, "in the spec, a snapshot is an AppendEntries from the first entry on"
+    def _install_snapshot(self, s: NodeState, e: NodeEvent, m: messages.InstallSnapshot, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
+        view = e.view
         if m.term < view.current_term or m.snapshot.last_index >= view.commit_index:
-            self.take("handle_append_entries", s.node, translated[1])
+            self.take("handle_append_entries", s.node, in_spec)
         elif AppendReply(Term(view.current_term), s.node, True, Index(view.commit_index)) not in self.run.peek("append_replies"):
             self._approach_role(s, view)
             self.take("acknowledge_committed", s.node)
@@ -124,10 +118,8 @@ class RaftSearch(StepSearch):
         if e.appended is not None:
             for command in e.appended.commands:
                 self.take("client_request", n, self.translation.value(command))
-        if view.commit_index > run.peek("commit_index", n):
-            goal = Index(view.commit_index)
-            while run.peek("commit_index", n) < goal and self.take("advance_commit", n, goal):
-                pass
+        while run.peek("commit_index", n) < view.commit_index and self.take("advance_commit", n, Index(view.commit_index)):
+            pass
 
     def _approach_role(self, s: NodeState, view: View) -> None:
         """Take the steps that lead to a term and a role."""
@@ -186,7 +178,7 @@ class RaftSearch(StepSearch):
                         self.translation.read_as(m, stronger)
 
 
-HANDLERS: dict[type, Callable[[RaftSearch, NodeState, NodeEvent, Any, Sequence[messages.Message]], None]] = {
+HANDLERS: dict[type, Callable[[RaftSearch, NodeState, NodeEvent, Any, SpecMessage, Sequence[messages.Message]], None]] = {
     messages.RequestVote: RaftSearch._request_vote,
     messages.VoteReply: RaftSearch._vote_reply,
     messages.AppendEntries: RaftSearch._append_entries,

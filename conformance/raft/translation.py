@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from functools import cache
 
+from conformance.checker import WrongEvent
 from impl.raft import Entries, messages
 from spec.language import Window
 from spec.raft import AppendEntries, AppendReply, Node, RequestVote, VoteReply
@@ -12,10 +14,6 @@ from spec.replicated_log import Entry, Index, Term, Value
 SpecMessage = RequestVote | VoteReply | AppendEntries | AppendReply
 Translated = tuple[str, SpecMessage] | None
 """A message of the spec and the variable that holds it. None for a message that the spec does not have, and for refusals: they tell only a term."""
-
-
-class UnknownPrefix(Exception):
-    """A snapshot covers entries that were never committed."""
 
 
 class Translation:
@@ -28,7 +26,7 @@ class Translation:
     def __init__(self, agreed: Callable[[], Sequence[Entry]]) -> None:
         self._agreed = agreed
         self._values: dict[bytes, Value] = {}
-        self._entries: dict[tuple[int, bytes], Entry] = {}
+        self._entry = cache(lambda term, command: Entry(Term(term), self.value(command)))
         self._messages: dict[int, tuple[messages.Message, Translated]] = {}
 
     def legend(self) -> dict[str, str]:
@@ -37,22 +35,11 @@ class Translation:
 
     def value(self, command: bytes) -> Value:
         """The Value of a command; equal commands have the same one."""
-        found = self._values.get(command)
-        if found is None:
-            found = self._values[command] = Value(len(self._values))
-        return found
-
-    def entry(self, term: int, command: bytes) -> Entry:
-        """An entry."""
-        key = (term, command)
-        found = self._entries.get(key)
-        if found is None:
-            found = self._entries[key] = Entry(Term(term), self.value(command))
-        return found
+        return self._values.setdefault(command, Value(len(self._values)))
 
     def entries(self, run: Entries) -> tuple[Entry, ...]:
         """Several entries."""
-        return tuple(map(self.entry, run.terms, run.commands))
+        return tuple(map(self._entry, run.terms, run.commands))
 
     def translate(self, message: messages.Message) -> Translated:
         """A message. It is translated once, even if it arrives several times."""
@@ -94,6 +81,6 @@ class Translation:
         """The entries that a snapshot replaces. The last one has the term that the snapshot gives."""
         agreed = self._agreed()
         if last_index > len(agreed):
-            raise UnknownPrefix(f"a snapshot covers the log up to index {last_index}, but only {len(agreed)} entries were ever committed")
+            raise WrongEvent(f"a snapshot covers the log up to index {last_index}, but only {len(agreed)} entries were ever committed")
         last = agreed[last_index - 1]
         return (*agreed[: last_index - 1], last if last.term == last_term else Entry(Term(last_term), last.value))

@@ -3,17 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import chain
 
 from model_check.behaviour.explain import shown_place
 from spec.language import Step, ir
-
-
-def acting_node(act: ir.Action) -> str | None:
-    """The parameter for the node that takes the step: the action writes its entries, or at least reads them. None if there is none."""
-    names = {b.name for b in act.parameters}
-    read = (_name(item.keys) for item in ir.walk_all(act.body) if isinstance(item, ir.Read))
-    return next((key for key in chain((key for _, key in writes(act.body)), read) if key in names), None)
 
 
 def writes(statements: Sequence[ir.Statement]) -> Iterator[tuple[str, str | None]]:

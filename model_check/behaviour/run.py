@@ -6,7 +6,7 @@ not on the size of the state.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from operator import is_
 from typing import Any
 
@@ -80,6 +80,10 @@ class Run:
             return self._take_whole(self._step(action, arguments))
         self._finish(action, arguments, before)
         return True
+
+    def take_all(self, steps: Iterable[Step]) -> bool:
+        """Take steps up to the first that is not enabled. Returns whether all were taken."""
+        return all(self.take(step.action, *(value for _, value in step.arguments)) for step in steps)
 
     def _take_whole(self, step: Step) -> bool:
         """Take a step from a copy of the whole state. This repeats an error of the spec and finds its place."""

@@ -11,14 +11,14 @@ from spec.raft import Role
 
 def all_differences(cluster: Cluster) -> list[Difference]:
     """What differs in any variable of any node, and in the messages."""
-    comparison, run, state = cluster.checker.comparison, cluster.checker.run, cluster.checker.state
+    comparison, run, checker = cluster.checker.comparison, cluster.checker.run, cluster.checker
     found: list[Difference] = []
-    for s in state.nodes.values():
+    for s in checker.nodes.values():
         comparison.note(s, 1)
-        found += comparison.of_node(s) + _without_role(run, s, [t.node for t in state.nodes.values()])
-    if len(state.nodes) > 1:
+        found += comparison.of_node(s) + _without_role(run, s, [t.node for t in checker.nodes.values()])
+    if len(checker.nodes) > 1:
         under_way = [m for waiting in cluster.links.values() for m in waiting]
-        found += [Difference(v, "", NO_MESSAGE, m) for v, m in state.translation.translate_all(under_way) if m not in run.peek(v)]
+        found += [Difference(v, "", NO_MESSAGE, m) for v, m in checker.translation.translate_all(under_way) if m not in run.peek(v)]
     return found
 
 

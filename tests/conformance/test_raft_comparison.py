@@ -29,7 +29,7 @@ def cluster():
 
 
 def different(cluster, n: int = 1) -> list[str]:
-    return [d.variable for d in cluster.checker.comparison.of_node(cluster.checker.state.nodes[n])]
+    return [d.variable for d in cluster.checker.comparison.of_node(cluster.checker.nodes[n])]
 
 
 @pytest.mark.parametrize(
@@ -41,7 +41,7 @@ def different(cluster, n: int = 1) -> list[str]:
     ],
 )
 def test_a_volatile_variable(cluster, variable, change):
-    server = cluster.checker.state.nodes[1]
+    server = cluster.checker.nodes[1]
     server.view = server.view._replace(**change)
     assert variable in different(cluster)
 
@@ -54,7 +54,7 @@ def test_the_hard_state_is_that_on_the_disk(cluster, variable, hard_state):
 
 def test_the_log_is_that_on_the_disk(cluster):
     storage = cluster.hosts[2].disk.storage
-    server = cluster.checker.state.nodes[2]
+    server = cluster.checker.nodes[2]
     storage._terms[0] = 7
     assert different(cluster, 2) == [], "nobody has written there"
     cluster.checker.comparison.note(server, 1)
@@ -77,7 +77,7 @@ def test_every_message_must_be_one_of_the_spec(cluster):
 def test_a_message_that_only_the_spec_sends_is_a_lost_one(cluster):
     comparison, run = cluster.checker.comparison, cluster.checker.run
     mark = run.mark()
-    assert run.take("timeout", cluster.checker.state.nodes[2].node)
+    assert run.take("timeout", cluster.checker.nodes[2].node)
     assert comparison.of_messages(mark, []) == []
 
 
@@ -86,7 +86,7 @@ def ready(entries: Entries, snapshot: Snapshot | None = None) -> Ready:
 
 
 def test_what_is_applied_must_be_what_is_committed(cluster):
-    node, applied = cluster.checker.state.nodes[1], cluster.checker.comparison.applied
+    node, applied = cluster.checker.nodes[1], cluster.checker.comparison.applied
     assert node.applied == 2
     node.applied = 0
     entries = cluster.hosts[1].node.log.entries(1, 2, 1 << 20)
@@ -100,7 +100,7 @@ def test_what_is_applied_must_be_what_is_committed(cluster):
 
 
 def test_each_entry_is_applied_once_and_in_order(cluster):
-    node, applied = cluster.checker.state.nodes[1], cluster.checker.comparison.applied
+    node, applied = cluster.checker.nodes[1], cluster.checker.comparison.applied
     second = cluster.hosts[1].node.log.entries(2, 2, 1 << 20)
     assert applied(node, ready(second)) == "n1 applies entry 2 again; it had applied the entries up to 2"
     node.applied = 0

@@ -134,7 +134,7 @@ def test_a_leader_that_crashes_loses_what_it_was_still_writing():
     assert taken(c)["lose_unwritten"] == 1
     c.restart(1)
     assert c.hosts[1].node.log.last_index == 2
-    assert len(c.checker.run.peek("log", c.checker.state.nodes[1].node)) == 2
+    assert len(c.checker.run.peek("log", c.checker.nodes[1].node)) == 2
 
 
 def test_a_vote_that_survives_its_crash_was_cast_in_silence():

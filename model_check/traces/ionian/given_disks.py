@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from model_check.traces.ionian.lines import Header, Line, Message, Shown, ShownEntry
@@ -46,7 +46,7 @@ class GivenDisk(NamedTuple):
         return m.term <= state.term and fits
 
 
-def common_length(log: list[ShownEntry], other: list[ShownEntry]) -> int:
+def common_length(log: Sequence[object], other: Sequence[object]) -> int:
     """The number of entries with which both logs begin."""
     return next((i for i, (a, b) in enumerate(zip(log, other, strict=False)) if a != b), min(len(log), len(other)))
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from model_check.behaviour.effects import acting_node, writes
+from model_check.behaviour.effects import writes
 from spec.deployed_raft import DeployedRaft
 from spec.language.ir import written
 from spec.multi_paxos import MultiPaxos
@@ -15,10 +15,9 @@ MESSAGES = {"vote_requests", "vote_replies", "append_requests", "append_replies"
 
 @pytest.mark.parametrize("action", SPEC.actions, ids=lambda a: a.name)
 def test_a_step_writes_the_entries_of_its_first_parameter_and_sets_of_messages(action):
-    assert acting_node(action) == action.parameters[0].name
     for variable, key in writes(action.body):
         if SPEC.variable(variable).kind != "history":
-            assert key == acting_node(action) if SPEC.variable(variable).keys else variable in MESSAGES
+            assert key == action.parameters[0].name if SPEC.variable(variable).keys else variable in MESSAGES
 
 
 def test_every_variable_is_compared_or_only_enables_steps():
@@ -28,6 +27,5 @@ def test_every_variable_is_compared_or_only_enables_steps():
     assert compared | knowledge == {v.name for v in SPEC.variables if v.kind != "history"}
 
 
-def test_whose_step_it_is_stands_in_the_spec_wherever_the_parameter_stands():
-    assert {a.name: acting_node(a) for a in MultiPaxos.ir.actions} == {"phase_1a": None, "phase_1b": "a", "phase_2a": None, "phase_2b": "a"}
+def test_the_variables_that_an_action_writes():
     assert written(MultiPaxos.ir.action("phase_1b")) == {"max_bal", "promises"}
