@@ -96,7 +96,7 @@ def scope_option(name: str) -> str:
 def spec_reference(cls: type[Protocol]) -> str:
     """The name of a protocol on the command line: `replicated-log` for a shipped one, `path/to/file.py:Class` for others."""
     if cls.__module__.startswith("spec."):
-        return cls.__module__.removeprefix("spec.").replace("_", "-")
+        return cls.__module__.split(".")[1].replace("_", "-")
     file = Path(inspect.getfile(cls))
     relative = os.path.relpath(file)
     return f"{file if relative.startswith('..') else relative}:{cls.__name__}"

@@ -14,7 +14,8 @@ from terminal import interrupted
 
 from ionian.cli.main import COMMANDS, run
 from model_check.behaviour.cache_folder import cache_root
-from model_check.behaviour.specs import SHIPPED
+from model_check.behaviour.specs import SHIPPED, find_protocol
+from model_check.behaviour.trace import spec_reference
 
 BROKEN = ["paxos", "--acceptors", "3", "--ballots", "2", "--values", "2", "--without", "adopt", "--engine", "interpreter", "--symmetry"]
 WALKS = ["simulate", *BROKEN[:-1], "--seed", "1", "--walks", "300", "--steps", "60"]
@@ -416,3 +417,7 @@ def test_a_terminal_gets_errors_wrapped_between_words(monkeypatch: pytest.Monkey
     wrapped = capsys.readouterr().err
     assert wrapped.split() == whole.split()
     assert max(map(len, wrapped.splitlines())) <= 60 < len(whole)
+
+
+def test_reports_and_files_name_a_shipped_spec_as_the_command_line_does() -> None:
+    assert tuple(spec_reference(find_protocol(name)) for name in SHIPPED) == SHIPPED
