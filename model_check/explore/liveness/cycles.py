@@ -11,13 +11,15 @@ from typing import Any
 
 def components(first: Any, targets: Any, allowed: Any, component: Any, low: Any, order: Any, stack: Any, way: Any, at: Any) -> int:
     """Number the strongly connected components (Tarjan, without recursion). Writes -1 for states that are not allowed. Returns their number."""
+    # A state that is finished or not allowed comes last in the order, so it lowers no other.
+    last = allowed.size + 1
     for v in range(allowed.size):
         component[v] = -1
-        order[v] = 0
+        order[v] = 0 if allowed[v] != 0 else last
     count = number = top = 0
     for root in range(allowed.size):
         length = 0
-        if allowed[root] != 0 and order[root] == 0:
+        if order[root] == 0:
             way[0] = root
             length = 1
         while length > 0:
@@ -29,15 +31,14 @@ def components(first: Any, targets: Any, allowed: Any, component: Any, low: Any,
                 at[v] = first[v]
                 stack[top] = v
                 top += 1
-            if at[v] < first[v + 1]:
-                w = targets[at[v]]
-                at[v] += 1
-                if allowed[w] != 0:
-                    if order[w] == 0:
-                        way[length] = w
-                        length += 1
-                    elif component[w] == -1:
-                        low[v] = min(low[v], order[w])
+            edge, end, least = at[v], first[v + 1], low[v]
+            while edge < end and order[targets[edge]] != 0:
+                least = min(least, order[targets[edge]])
+                edge += 1
+            at[v], low[v] = edge + 1, least
+            if edge < end:
+                way[length] = targets[edge]
+                length += 1
             else:
                 length -= 1
                 if length > 0:
@@ -47,7 +48,7 @@ def components(first: Any, targets: Any, allowed: Any, component: Any, low: Any,
                     while w != v:
                         top -= 1
                         w = stack[top]
-                        component[w] = count
+                        component[w], order[w] = count, last
                     count += 1
     return count
 

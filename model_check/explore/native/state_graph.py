@@ -77,7 +77,7 @@ class GraphExplorer(Explorer):
         prints, truth = map(np.concatenate, zip(*self.states, strict=True))
         pairs = np.zeros(6 * len(prints), np.uint64)
         self.code.number_states(prints, pairs)
-        steps, ends = np.empty((3, self.edge_count), np.int32), np.array([0, self.edge_count, 0])
+        steps, ends = np.empty((3, self.edge_count), np.int32), np.array([0, self.edge_count])
         while self.edges:
             self.code.number_edges(*self.edges.pop(0), pairs, *steps, ends)
         (sources, targets, labels), limits = steps[:, : ends[0]], steps[::2, ends[0] :].T
