@@ -11,7 +11,7 @@ from impl.paxos import Ballot
 from impl.raft import Entries, Snapshot
 from impl.simulation import events, faults
 from impl.simulation.latency import SECOND
-from model_check.behaviour.wording import listed
+from model_check.behaviour.wording import abridged, listed
 
 _MOST_NAMED = 4
 _ADDRESS = ("sender", "receiver")
@@ -94,9 +94,7 @@ def _effect(fault: faults.Fault) -> str:
 def node_names(hosts: Iterable[int]) -> str:
     """The names of nodes in a row. If there are many, the rest is counted."""
     names = [f"n{host}" for host in dict.fromkeys(hosts)]
-    if len(names) > _MOST_NAMED:
-        names[_MOST_NAMED:] = [f"{len(names) - _MOST_NAMED} more"]
-    return listed(names)
+    return listed(abridged(names, _MOST_NAMED))
 
 
 def comment_on_event(event: events.Event) -> str:

@@ -12,9 +12,9 @@ _MANY = 12
 _SOME = 4
 
 
-def lead(c: Any, leader: int, group: list[int], ticks: int = _SOME) -> None:
+def lead(c: Any, leader: int, group: list[int]) -> None:
     """Time passes for a leader, and a group hears from it."""
-    for _ in range(ticks):
+    for _ in range(_SOME):
         c.tick(leader)
         talk(c, group, 2)
 

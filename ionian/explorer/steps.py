@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import Any
 
@@ -16,6 +16,7 @@ from model_check.behaviour.explain import Focus, evaluate, text_of
 from model_check.behaviour.lanes import Lanes
 from model_check.behaviour.refusal import Refusal, false_helpers, nearest_refusal, refusal
 from model_check.behaviour.rule_notes import false_values
+from model_check.behaviour.wording import abridged
 from model_check.traces.reasons import rule_of
 from spec.language import Map, Protocol, Seq, State, Step, Window, ir
 from spec.language.errors import ForbiddenByRule
@@ -94,7 +95,8 @@ def steps_from(
                 effects = _effects(protocol, state, after, step)
                 allowed = with_rules.attempt(state, step) if with_rules else after
                 rule = "" if allowed == after else "prevent" if allowed in (None, state) else "change"
-                possible.append(Possible((number, choice), step, caption, lane, _receives(act), effects[0][0] >= _SENDS, tuple(_shortened(effects)), rule))
+                texts = abridged([text for _, text in effects], _SHOWN_EFFECTS)
+                possible.append(Possible((number, choice), step, caption, lane, _receives(act), effects[0][0] >= _SENDS, tuple(texts), rule))
         for lane in refused.keys() - enabled:
             impossible.append(_explained(protocol, act, nearest_refusal(protocol, state, refused[lane]), act.name.replace("_", " "), lane))
         # A rule is worth a mention even if the action is possible with other arguments.
@@ -140,13 +142,6 @@ def _effects(protocol: Protocol, before: State, after: State, step: Step) -> lis
         rank = _KEEPS_BOOKS if len(variable.keys) > 1 else _CHANGES if label else _BECOMES
         ranked += [(rank, " ".join([*_others(key, acting), *label, _change(value, now)])) for key, value, now in pairs]
     return sorted(dict.fromkeys(ranked), key=lambda effect: effect[0]) or [(_CHANGES, "only history variables change")]
-
-
-def _shortened(effects: list[tuple[int, str]]) -> Iterator[str]:
-    """The first effects, and the number of the others."""
-    yield from (text for _, text in effects[:_SHOWN_EFFECTS])
-    if len(effects) > _SHOWN_EFFECTS:
-        yield f"{len(effects) - _SHOWN_EFFECTS} more"
 
 
 def _others(key: object, acting: set[object]) -> list[str]:

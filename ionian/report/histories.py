@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from rich.console import Console
 
 from ionian.report.check import print_verdict_on_file, put
-from model_check.behaviour.wording import counted, duration
+from model_check.behaviour.wording import abridged, counted, duration
 from model_check.histories.checker import Result, final_state
 from model_check.histories.explain import NonLinearizable
 from model_check.histories.first_value import UNOBSERVED
@@ -76,16 +76,10 @@ def _print_alternatives(out: Console, result: Result, violation: NonLinearizable
     """Print the values after other orders, and the operations that could have come next."""
     others = [shown(final_state(order, violation.model)) for order in violation.orders[1:]]
     if others:
-        put(out, f"Other orders lead to the value {_listed(others, ' or ')}. The response does not fit there either.", 0)
+        put(out, f"Other orders lead to the value {' or '.join(abridged(others, _MOST_LISTED))}. The response does not fit there either.", 0)
     pending = [_placed(operation) for operation in _pending(result, violation, violation.orders[0])]
     if pending:
-        put(out, f"Pending at that time, and of no help: {_listed(pending, ', ')}.", 0)
-
-
-def _listed(texts: Sequence[str], joint: str) -> str:
-    """The first texts, and the number of the others."""
-    more = [f"{len(texts) - _MOST_LISTED} more"] if len(texts) > _MOST_LISTED else []
-    return joint.join([*texts[:_MOST_LISTED], *more])
+        put(out, f"Pending at that time, and of no help: {', '.join(abridged(pending, _MOST_LISTED))}.", 0)
 
 
 def _placed(operation: Operation) -> str:

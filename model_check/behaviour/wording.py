@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 
 def number(count: int) -> str:
@@ -19,6 +19,11 @@ def listed(items: Iterable[str]) -> str:
     """Items in a row: `a`, `a and b`, `a, b and c`."""
     *first, last = [*items] or [""]
     return f"{', '.join(first)} and {last}" if first else last
+
+
+def abridged(items: Sequence[str], most: int) -> Sequence[str]:
+    """The first items, then the number of the others: `3 more`."""
+    return items if len(items) <= most else [*items[:most], f"{len(items) - most} more"]
 
 
 def duration(seconds: float) -> str:
