@@ -67,6 +67,17 @@ def test_a_correct_change_passes(name, seeds):
         assert_conforms(seeds)
 
 
+def test_a_busy_follower_may_drop_entries():
+    """The checker guesses that the node stores them. Only its search for other steps accepts this run."""
+
+    def drops(handle, node, m):
+        if (m.term, m.sender) != (node.current_term, node.leader) or not m.entries.terms or not node.outbox_after_write:
+            handle(node, m)
+
+    with Replacement("a busy follower drops entries", "replication.handle_append_entries", drops).in_place():
+        assert RUNS.chaos(0, 3).failure is None
+
+
 def test_the_runs_read_only_the_documented_variables(monkeypatch):
     """So a refactor may rename all others."""
     read = set()
