@@ -135,5 +135,5 @@ def _induction_where(result: InductionResult) -> str:
     if result.counterexample is not None and result.counterexample.reachable == "reachable":
         return "the step above can happen; correct the spec"
     if result.counterexample is None:
-        return "inductive only if all invariants are: leave out --property"
+        return "inductive only if all properties are: leave out --property"
     return "no violation found; add an invariant that excludes state 0"

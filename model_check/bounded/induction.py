@@ -36,7 +36,7 @@ class InductionResult(EngineResult):
         goals: For each property, `inductive`, `not inductive` or `unknown`, and the seconds that it took.
         violation: A behaviour that violates a property: from the base case, or from a counterexample whose first state is reachable.
         bounded: The variables whose sets were tried with at most `slots` members.
-        untested: The invariants that were assumed but are not among the goals. They may be false, so without them the goals prove nothing.
+        untested: The properties that were assumed but are not among the goals. They may be false, so without them the goals prove nothing.
     """
 
     k: int
@@ -106,7 +106,7 @@ class _Attempt:
         self.deadline, self.max_memory, self.began = deadline, max_memory, time.monotonic()
         self.unrolling = InductionSteps(protocol, k, assumed, slots)
         self.solver = Solver(self.unrolling.encoder.circuit, deadline)
-        untested = tuple(p.name for p in assumed if p.kind == "invariant" and p not in self.goals)
+        untested = tuple(p.name for p in assumed if (k > 1 or not p.on_step) and p not in self.goals)
         self.result = InductionResult(origin=Origin.of(protocol), k=k, slots=slots, bounded=self.unrolling.arbitrary.bounded, untested=untested)
 
     @property

@@ -8,7 +8,7 @@ from typing import TypeAlias
 
 import z3
 
-from model_check.prove.sorts import Universe, fold_not, fold_or, forall, le, lt
+from model_check.prove.sorts import Universe, fold_if, fold_not, fold_or, forall, le, lt
 from model_check.prove.values import Related, Scalar, Value
 from spec.language import ir
 
@@ -77,6 +77,7 @@ class Naming:
     """Gives names to related values and to neighbours in an order.
 
     The names are constants if the formula is ground. Otherwise they are variables bound around the atom.
+    Each has a `!`, so that no quantifier captures a variable of the spec.
     """
 
     def __init__(self, universe: Universe, ground: Ground | None) -> None:
@@ -102,22 +103,26 @@ class Naming:
             return value.term
         assert isinstance(value, Related), value
         probe = value.holds(z3.Const(f"probe_{value.sort.name()}", value.sort))
-        return self._name("the", probe, value.sort, lambda t: fold_or([fold_not(value.exists), value.holds(t)]))
+        return self._name("the", probe, value.sort, lambda t: self._unless(fold_not(value.exists), t, value.holds(t)))
 
     def after(self, x: z3.ExprRef) -> z3.ExprRef:
         """The next element of an ordered sort. It always exists, because there is no scope."""
-        y = z3.Const("y", x.sort())
+        y = z3.Const("y!", x.sort())
         return self._name("next", x, x.sort(), lambda t: z3.And(lt(x, t), z3.ForAll([y], z3.Or(le(y, x), le(t, y)))))
 
     def before(self, x: z3.ExprRef, zero: z3.ExprRef) -> z3.ExprRef:
         """The previous element, if x is not the least."""
-        y = z3.Const("y", x.sort())
-        return self._name(
-            "before",
-            x,
-            x.sort(),
-            lambda t: z3.Or(x == zero, z3.And(lt(t, x), z3.ForAll([y], z3.Or(le(y, t), le(x, y))))),
-        )
+        y = z3.Const("y!", x.sort())
+        return self._name("before", x, x.sort(), lambda t: self._unless(x == zero, t, z3.And(lt(t, x), z3.ForAll([y], z3.Or(le(y, t), le(x, y))))))
+
+    def _unless(self, undefined: z3.BoolRef, name: z3.ExprRef, fact: z3.BoolRef) -> z3.BoolRef:
+        """The fact about a name whose expression may have no value.
+
+        Even then, a bound name must stand for one element. If it stood for all, an atom and its negation could both be false.
+        """
+        if self.ground is not None:
+            return fold_or([undefined, fact])
+        return fold_if(undefined, name == z3.Const(f"any_{name.sort()}", name.sort()), fact)
 
     @property
     def open(self) -> bool:

@@ -358,7 +358,9 @@ class Formulas(Comparisons):
                 return Entries(type_, old.after, last, lambda i: choose(same(i, last), added, old.at(i)))
             case ir.Slice(sequence=sequence, after=after, last=last_expr):
                 old = self.value_as(Entries, sequence, frame, naming)
-                return Entries(type_, self.term(after, frame, naming), self.term(last_expr, frame, naming), old.at)
+                low, high = self.term(after, frame, naming), self.term(last_expr, frame, naming)
+                # An axiom says that no window ends before it begins. This must also hold in a branch that is not taken.
+                return Entries(type_, low, fold_if(le(low, high), high, low), old.at)
             case ir.Splice(sequence=sequence, at=at, window=window):
                 old, new = self.value_as(Entries, sequence, frame, naming), self.value_as(Entries, window, frame, naming)
                 cut = self.term(at, frame, naming)

@@ -141,9 +141,10 @@ def check_provable(protocol: type[Protocol]) -> None:
     missing = [s.name for s in protocol.ir.sorts if s.cls not in protocol.order]
     if missing:
         raise place.error(f"`order` of {name} lacks {', '.join(missing)}; name every sort, from the highest to the lowest")
-    reserved = next((p for p in protocol.ir.properties if p.name == DEFINED), None)
-    if reserved is not None:
-        raise reserved.place.error(f"the name `{DEFINED}` is reserved in proofs; rename this {reserved.kind.replace('_', ' ')}")
+    for reserved, definitions in ((DEFINED, protocol.ir.properties), (DEFINED, protocol.ir.refinements), (IMPLICATION, protocol.ir.actions)):
+        for definition in definitions:
+            if definition.name == reserved:
+                raise definition.place.error(f"the name `{reserved}` is reserved in proofs; rename this method")
     known = [p.name for p in protocol.ir.of_kind("invariant")]
     for theorem in protocol.theorems:
         if theorem not in known:

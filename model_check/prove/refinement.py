@@ -19,7 +19,7 @@ import z3
 from model_check.prove.environment import Frame, Ground, Later, Naming, State
 from model_check.prove.formulas import Formulas
 from model_check.prove.sorts import exists, fold_and, fold_not, fold_or, forall
-from model_check.prove.steps import Steps
+from model_check.prove.steps import Path, Steps
 from model_check.prove.values import Entries, Record, Related, Scalar, Value, mentions
 from model_check.prove.values import replace as replace_term
 from spec.language import ir
@@ -46,11 +46,7 @@ class Abstraction:
 
     def unmatched_start(self, state: State, ground: Ground) -> z3.BoolRef:
         """The claim that the image of a concrete initial state is not an initial state of the abstract protocol."""
-        starts = self.steps.initial(self.ir.init)
-        if len(starts) != 1:
-            # Several paths through `init` are not supported: their conditions are not stored with the initial states.
-            self.formulas.refuse(self.ir.init.body[0], "an abstract protocol with several initial states")
-        return self._differ(self._image(state), starts[0], ground)
+        return self._refusal(self.ir.init, {}, self._image(state), ground, ())
 
     def unmatched_step(self, before: State, after: State, ground: Ground) -> list[z3.BoolRef]:
         """The claim, by cases, that a concrete step is neither a step of the abstract protocol nor a stutter."""
@@ -176,12 +172,12 @@ class Abstraction:
                 return self._refused(rest, frame.bind(name, Later(value, frame)), ground, then)
             case ir.Perform(procedure=procedure, arguments=arguments):
                 return self._refused(procedure.body, frame.enter(procedure, arguments), ground, go_on)
-            case ir.Store() | ir.Insert() | ir.Remove():
+            case ir.Store() | ir.Insert() | ir.Remove() | ir.ForEach():
                 known = ground if ground is not None else Ground()
-                update = self.steps.stored(statement, frame, known)
+                (end,) = self.steps.block((statement,), Path(frame, known))
                 if ground is None and known.facts:
                     self.formulas.refuse(statement, "a value that must be named for any parameters of an abstract action")
-                return go_on(frame.store(update))
+                return go_on(end.frame)
         self.formulas.refuse(statement, f"`{type(statement).__name__}` in an action of an abstract protocol")
 
 

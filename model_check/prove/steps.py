@@ -63,16 +63,12 @@ class Steps:
         self.formulas = formulas
         self.universe = formulas.universe
 
-    def initial(self, init: ir.Action) -> list[State]:
-        """The initial states, one for each path through `init`."""
-        return [path.frame.state for path in self.paths(init, {})]
-
     def paths(self, action: ir.Action, state: State) -> list[Path]:
         """All paths through an action from a state."""
         starts = [Path(Frame({}, state), Ground())]
         for binder in action.parameters:
             starts = [chosen for start in starts for chosen in self._choose(binder, start)]
-        return [path for start in starts for path in self._block(action.body, start)]
+        return [path for start in starts for path in self.block(action.body, start)]
 
     def _choose(self, binder: ir.Binder, path: Path) -> Iterator[Path]:
         """A parameter as a constant of its domain, with one path for each shape that its value may have."""
@@ -84,7 +80,8 @@ class Steps:
 
     # --- Statements
 
-    def _block(self, statements: tuple[ir.Statement, ...], *starts: Path) -> list[Path]:
+    def block(self, statements: tuple[ir.Statement, ...], *starts: Path) -> list[Path]:
+        """All paths through some statements."""
         paths = list(starts)
         for statement in statements:
             paths = [after for before in paths for after in self._statement(statement, before)]
@@ -98,11 +95,11 @@ class Steps:
                 return self._let(name, value, path)
             case ir.If(condition=condition, then=then, otherwise=otherwise):
                 applies, fails = self._assume(condition, True, path.fork()), self._assume(condition, False, path.fork())
-                return [self._leave(path, p) for p in (*self._block(then, *applies), *self._block(otherwise, *fails))]
+                return [self._leave(path, p) for p in (*self.block(then, *applies), *self.block(otherwise, *fails))]
             case ir.Perform(procedure=procedure, arguments=arguments):
                 names = {p: self._argument(a, path) for (p, _), a in zip(procedure.parameters, arguments, strict=True)}
                 inner = replace(path, frame=replace(path.frame, names=names))
-                return [self._leave(path, p) for p in self._block(procedure.body, inner)]
+                return [self._leave(path, p) for p in self.block(procedure.body, inner)]
             case ir.ForEach(binder=binder, body=body):
                 return [self._for_each(binder, body, path)]
             case ir.Store() | ir.Insert() | ir.Remove():

@@ -112,7 +112,7 @@ def shapes(type_: Type) -> list[tuple[Shape, tuple[SortType, ...]]]:
                 found = [((*a, *c), (*b, *d)) for a, b in found for c, d in shapes(field)]
             return found
         case _:
-            raise AssertionError(type_)
+            raise SpecError(f"a {type_} within a set has no unbounded form; make it a field of a record, without an Option")
 
 
 def rebuild(universe: Universe, type_: Type, shape: Sequence[bool | int], columns: Sequence[z3.ExprRef]) -> Value:

@@ -24,7 +24,7 @@ class Environment:
         self.states, self.in_action, self.writable = states, in_action, writable
         self.locals: dict[str, tuple[str, Type]] = {}
         self.known: Known = frozenset()
-        self.taken: dict[str, int] = {}
+        self.taken: set[str] = set()
         self.entries: dict[str, ir.Expr] = {}
         """`for x in sequence` binds a position. This is the entry that x stands for, by the unique form of x."""
         self.refused: dict[str, SpecError] = {}
@@ -47,6 +47,9 @@ class Environment:
 
     def unique(self, name: str) -> str:
         """A form of a name that nothing else in the definition has."""
-        count = self.taken.get(name, 0)
-        self.taken[name] = count + 1
-        return name if count == 0 else f"{name}_{count}"
+        found, count = name, 0
+        while found in self.taken:
+            count += 1
+            found = f"{name}_{count}"
+        self.taken.add(found)
+        return found

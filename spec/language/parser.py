@@ -8,6 +8,7 @@ import inspect
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from itertools import takewhile
 from typing import Any
 
 from spec.language import ir
@@ -351,8 +352,9 @@ def _body(definitions: Definitions, source: Source, tree: ast.FunctionDef, env: 
             tree, f"`{tree.name}` has other parameters than in the base class", f"write def {tree.name}({', '.join(a.arg for a in above[1].args.args)})"
         )
     inherited = _body(definitions, *above, env)
-    # The guards come first, so that a local may rely on them as it does under CPython, where the step is undone.
-    guards = next((i for i, s in enumerate(inherited) if not isinstance(s, ir.Require)), len(inherited))
+    # CPython evaluates the locals before all guards. Only the guards that may give a parameter its values must stay in front.
+    leading = takewhile(lambda s: isinstance(s, ir.Require), inherited)
+    guards = max((i for i, s in enumerate(leading, start=1) if isinstance(s, ir.Require) and isinstance(s.condition, ir.Member)), default=0)
     with env.inner():
         before = parser.statements(statements[:at])
         added = parser.statements(statements[at + 1 :])

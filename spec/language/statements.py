@@ -218,8 +218,8 @@ class BodyParser(ExpressionParser):
             self.source.error(node, f"`{ast.unparse(node)}` is not allowed for type {type_}", instead)
         if isinstance(node.value, ast.Set) and operator != "&":
             elements = [self.kept(e, type_.of) for e in node.value.elts]
-            # One by one, unless a later element would see what an earlier one has changed.
-            if len(elements) == 1 or not any(isinstance(item, ir.Read) and item.variable == variable for item in ir.walk_all(tuple(elements))):
+            # One by one, unless a later element or its key would see what an earlier one has changed.
+            if len(elements) == 1 or not any(isinstance(item, ir.Read) and item.variable == variable for item in ir.walk_all((*keys, *elements))):
                 step = ir.Insert if operator == "|" else ir.Remove
                 return [step(variable=variable, keys=keys, element=e, place=place) for e in elements]
         current = ir.Read(type=type_, variable=variable, keys=keys, place=place)

@@ -178,7 +178,7 @@ def _both_branches(original: Any) -> Any:
     def block(self: Steps, statement: ir.Statement, path: Path) -> list[Path]:
         if not isinstance(statement, ir.If):
             return original(self, statement, path)
-        return [self._leave(path, p) for branch in (statement.then, statement.otherwise) for p in self._block(branch, path.fork())]
+        return [self._leave(path, p) for branch in (statement.then, statement.otherwise) for p in self.block(branch, path.fork())]
 
     return block
 

@@ -12,11 +12,14 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import z3
-from agreement import UNDEFINED, steps, value_of
+from agreement import UNDEFINED, agree_folded, steps, value_of
 from differential import random_state
 from random_protocols import Generator
+from random_updates import Updates
 from spec_files import load
+from structure_agreement import Agreement
 
+from model_check.bounded.values import MASK_LIMIT
 from model_check.prove.definedness import DEFINED
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
 from model_check.prove.prover import Limits, Prover
@@ -84,3 +87,18 @@ def compare(chance: random.Random, folder: Path, seen: Counter[str]) -> None:
         except SpecError:
             continue  # as above
         seen["undefined" if any(obligation.lemma == DEFINED for obligation in claims) else "violated"] += 1
+
+
+def compare_steps(chance: random.Random, folder: Path) -> bool:
+    """Compare each successor in formulas, in circuits and under CPython. A random invariant seldom notices a wrong one. False if the protocol is refused."""
+    text = Updates(chance).protocol()
+    try:
+        protocol = load(text, folder).P(Scope(node=2))
+        agreement = Agreement(type(protocol))
+    except SpecError:
+        return False
+    assert not agreement.first_states(protocol, chance), text
+    for state in (random_state(protocol, chance) for _ in range(4)):
+        assert not agreement.steps(protocol, state, chance), text
+        agree_folded(protocol, state, MASK_LIMIT)
+    return True

@@ -133,12 +133,10 @@ class Agreement:
     def first_states(self, protocol: Protocol, chance: random.Random) -> list[str]:
         """How the initial states differ."""
         expected = protocol.initial_states()
-        readers = []
-        for symbolic in self.encoding.steps.initial(protocol.ir.init):
-            reader = Reader(self.encoding)
-            readers.append({name: reader.variable(symbolic, name) for name in self.encoding.state})
+        blank = State((), ())
         structure = self.structure(protocol, expected[0], [], chance)
-        found = [State(tuple(r), tuple(read(structure, {}) for read in r.values())) for r in readers]
+        paths, _ = self.encoding.paths("init")
+        found = [state for path in paths for _, state in PathReader(self.encoding, path).taken(structure, blank)]
         return [] if set(found) == set(expected) else [f"init\nCPython {expected}\nformulas {found}"]
 
     def properties(self, protocol: Protocol, state: State, chance: random.Random) -> list[str]:

@@ -226,4 +226,4 @@ def test_a_lemma_of_that_name_is_refused(tmp_path, capsys) -> None:
     path = tmp_path / "logs.py"
     path.write_text(SPEC.replace("def seen_within_log", f"def {DEFINED}"))
     assert run(["prove", f"{path}:Logs"]) == 2
-    assert "the name `defined` is reserved in proofs; rename this invariant" in " ".join(capsys.readouterr().err.split())
+    assert "the name `defined` is reserved in proofs; rename this method" in " ".join(capsys.readouterr().err.split())

@@ -13,7 +13,7 @@ import z3
 sys.path.insert(0, str(Path(__file__).parent))
 sys.path.insert(0, str(Path(__file__).parents[1] / "bounded"))
 sys.path.insert(0, str(Path(__file__).parents[1] / "explore" / "native"))
-from random_agreement import compare
+from random_agreement import compare, compare_steps
 
 from model_check.prove.definedness import Definedness
 from spec.language import ir
@@ -40,6 +40,11 @@ def test_no_false_claim(tmp_path: Path) -> None:
 @pytest.mark.parametrize("seed", range(1000, 3000, 100))
 def test_no_false_claim_long(seed: int, tmp_path: Path) -> None:
     compared(range(seed, seed + 100), tmp_path)
+
+
+@pytest.mark.parametrize("count", [200, pytest.param(3000, marks=pytest.mark.long)])
+def test_steps_agree_where_names_and_keys_collide(count: int, tmp_path: Path) -> None:
+    assert sum(compare_steps(random.Random(seed), tmp_path) for seed in range(count)) > count / 3
 
 
 def test_a_part_whose_value_is_taken_for_granted_is_caught(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
