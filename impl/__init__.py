@@ -5,4 +5,9 @@ them against the specs.
 
 `raft`, `paxos` and `multi_paxos` are state machines without input or output. They have no clock, thread, disk or network; the
 caller brings these. So the same code runs in a server, in a simulation and in a test that decides the order of events.
+
+Also in this folder:
+
+- `simulation/`: simulated clusters with faults and clients.
+- `latency/`: how long writes and reads take there.
 """

@@ -6,6 +6,12 @@ The modules behind these names may change.
 `__main__.py` starts the command. It is small and imports nothing heavy, so that Ctrl-C and SIGTERM are handled from the first
 moment. Both raise KeyboardInterrupt once. The engines catch it and report what they have found so far. A second Ctrl-C ends the
 process at once.
+
+Also in this folder:
+
+- `cli/`: commands and options.
+- `report/`: what commands print.
+- `explorer/`: the pages in the browser.
 """
 
 from __future__ import annotations

@@ -11,6 +11,12 @@ commitments. No guard and no other variable may read them, and the parser checks
 Beside each proof lies its ledger, `raft.ledger.json` for `raft.py`. It records which lemmas each obligation needed. `ionian
 prove` uses it only to decide what to try first: every obligation is discharged again in every run. `python -m proofs.ledger
 raft` writes it anew, with as few lemmas as possible.
+
+Also in this folder:
+
+- `voting.py`, `paxos.py`: the lemmas of Voting and Paxos.
+- `raft_logs.py`: Raft's lemmas about votes and logs.
+- `ledger.py`, `study.py`, `examples.py`, `second_solver.py`: write the ledgers and the pages of this folder.
 """
 
 from __future__ import annotations

@@ -10,4 +10,10 @@
 
 Without jitter, the time measured equals the formula to the microsecond, on random topologies too. So tests find a message that
 waits for a tick, a write that is not parallel, or a quorum that is too large, because each makes the latency wrong.
+
+Also in this folder:
+
+- `study.py`: all figures of a topology, and their percentiles (`ionian/report/latency.py` prints them).
+- `plot.py`: the picture.
+- `errors.py`: `LatencyError`.
 """

@@ -19,4 +19,11 @@
   goes on, and its history shows what clients see.
 
 A history is text in a format that `ionian linearize` reads.
+
+Also in this folder:
+
+- `cluster.py`, `workload.py`: what is simulated.
+- `network.py`, `disk.py`, `latency.py`: links, disks, and their distributions of times.
+- `host.py`, `raft_host.py`, `paxos_host.py`, `multi_paxos_host.py`: a node with its disk and state machine.
+- `history.py`: what clients saw.
 """

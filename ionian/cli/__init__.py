@@ -7,6 +7,16 @@ LLVM or Z3.
 `common.py` has the options that several commands share. A command checks its options and its output files before the work
 begins, runs an engine, prints a report from `ionian/report`, and returns the exit status of the verdict. Files are written
 completely or not at all.
+
+Also in this folder:
+
+- `check.py`, `simulate.py`, `refine.py`, `breaking.py`, `replay.py`: commands that explore a spec.
+- `bmc.py`, `induct.py`, `prove.py`: commands that use Z3.
+- `refine_impl.py`, `run_cluster.py`, `latency.py`: commands that run an implementation.
+- `trace.py`, `linearize.py`: commands that check recorded files.
+- `explore.py`, `export.py`, `listing.py`: `explore` and `play`, `export`, `list`.
+- `files.py`, `long_search.py`, `watch.py`: options for output files, for long searches, and `--watch`.
+- `sources.py`: makes sure that the present checkout is checked.
 """
 
 USAGE_ERROR, INCONCLUSIVE = 2, 3

@@ -8,4 +8,15 @@ The server is for one reader on one machine. It takes the protocol from the comm
 of other sites (`guard.py`). All requests run in one thread, because CPython evaluates specs in one context.
 
 The pages work without a script. The one that they have adds keys, updates a search, and shows a step without loading the page anew.
+
+Also in this folder:
+
+- `server.py`, `pages/`: routes, templates and style.
+- `view.py`, `cluster.py`: the page of a state, and what a node shows.
+- `steps.py`: which steps are possible, and why others are not.
+- `levels.py`, `play.py`: the levels of the game, and their pages.
+- `behaviours.py`, `recorded.py`: the run of an address, and branching off a recorded run.
+- `graph.py`, `history.py`: drawings of the next states, and of a history.
+- `search.py`: the shortest way to a violation.
+- `files.py`: what can be opened and saved.
 """

@@ -6,4 +6,13 @@ its text can change without touching an engine.
 The reason and the verdict come last, then the next useful command, because a terminal shows the end of a report. A good run
 needs few lines. `--stats` adds tables of counts. `page.html` is the template of the page. It needs no network: styles, scripts
 and the trace are in one file.
+
+Modules:
+
+- `check.py`: `check`, `refine`, `simulate`, and what all reports share.
+- `bounded.py`, `proof.py`: `bmc` and `induct`, `prove`.
+- `conformance.py`, `traces.py`, `histories.py`, `latency.py`: `refine impl`, `trace validate`, `linearize`, `latency`.
+- `lanes.py`, `style.css`: how lanes look.
+- `page.py`, `recording.py`: the page of a trace, and the run of an implementation on it.
+- `testing.py`: `assert_holds`.
 """

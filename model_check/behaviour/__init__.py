@@ -23,4 +23,16 @@ changed. Nothing is enumerated over ordered sorts, so logs and terms may be as l
 
 **Traces as files** (`itf.py`) are in ITF, the format of Apalache and Quint. **Lanes** (`lanes.py`) are the picture of a trace:
 one row for each step, one column for each node.
+
+Also in this folder:
+
+- `specs.py`: finds the protocol that a command names.
+- `evaluation.py`, `trace.py`: steps and behaviours under CPython.
+- `run.py`, `run_values.py`, `lookups.py`: a behaviour whose steps are given.
+- `verdict.py`: verdicts, exit statuses and JSON.
+- `deadlock.py`: explains a deadlock.
+- `fairness.py`, `endless.py`: fairness conditions, and loops that violate liveness.
+- `effects.py`, `history.py`: what an action writes, and which history variables a search ignores.
+- `input_lines.py`, `files.py`, `cache_folder.py`: input files, output files, and the place of the cache.
+- `progress.py`, `interrupts.py`, `wording.py`: the line of progress, late interrupts, and numbers in words.
 """

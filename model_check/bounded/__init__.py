@@ -26,4 +26,10 @@ takes hundredths of a second for a step, and the solver takes the rest. Three th
 - interchangeable elements are first used in order (`symmetry_breaking.py`);
 - every step but the last must change something;
 - what does not fail at a smaller depth is assumed.
+
+Also in this folder:
+
+- `unrolling.py`: one step after another.
+- `arbitrary_state.py`, `counterexample.py`: the first state of an induction, and its counterexample.
+- `refinement.py`: refinement mappings.
 """

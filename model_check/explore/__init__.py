@@ -28,4 +28,12 @@ these are symmetry and the reduction of messages.
 **Rule removal** (`rule_removal.py`) removes one safety rule at a time and looks for the property that then fails. Where the
 search is deep, named constraints keep it small. A violation found under constraints is still one of the protocol without the
 rule, but a shorter one may lie outside them.
+
+Also in this folder:
+
+- `parts/`: one search on many machines.
+- `memory.py`, `estimate.py`: the limit of memory, and the expected number of states.
+- `gaps.py`: what a search never reached.
+- `distinct_values.py`: makes counterexamples easier to read.
+- `state_graph.py`: the states as a networkx graph.
 """

@@ -9,6 +9,13 @@ The search (`search.py`) is Wing and Gong's, with memoization (Lowe, 2017), and 
 linearization. Its module and `needs.py` say why. A linearization that it finds is checked once more without the search. If
 there is none, `explain.py` finds the shortest prefix of the history that has none, and the response that does not fit. If the
 time limit ends the search, the verdict is UNDECIDED.
+
+Also in this folder:
+
+- `history.py`: operations with their times.
+- `checker.py`: checks key by key, within a time limit.
+- `first_value.py`: the value of a key before its history.
+- `edn.py`: reads the notation of Jepsen.
 """
 
 from model_check.histories.checker import Result, check_history

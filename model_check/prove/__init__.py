@@ -41,4 +41,12 @@ the machine's load does not matter either. Only the search for finite models is 
 neither on the order of queries nor on the number of processes.
 
 `houdini.py` suggests lemmas: it keeps the largest set of candidates that is inductive.
+
+Also in this folder:
+
+- `proof.py`, `processes.py`: select the obligations, and run the provers.
+- `formulas.py`, `comparisons.py`, `environment.py`: translate expressions.
+- `needs_scope.py`: refuses what has no unbounded form.
+- `templates.py`: candidates for lemmas.
+- `graph.py`, `picture.py`: which lemma needs which.
 """

@@ -7,6 +7,12 @@ A spec's statements run in order; a TLA+ action is one formula. `steps.py` there
 end, as an expression over the state before. Leaving the scope disables an action in Ionian, so `bounds.py` writes this
 condition as a guard. TLC evaluates conjunctions from the left, so an expression that has a value only under its guard stays
 behind that guard. Only names that TLA+ does not allow are rejected.
+
+Also in this folder:
+
+- `module.py`: the parts of a module.
+- `expressions.py`, `types.py`, `library.py`: expressions, types, and the operators that they need.
+- `names.py`, `comments.py`, `layout.py`: names, comments and line breaks.
 """
 
 from model_check.tla.export import abstract_module, export

@@ -10,4 +10,10 @@ The report names the first line that is invalid, what the node did wrong, and th
 
 What a trace does not show is a choice, and the check searches among the possibilities. If it reaches a limit, the verdict is
 UNDECIDED.
+
+Also in this folder:
+
+- `validate.py`: detects the format and runs its checker.
+- `file.py`: files and typed fields.
+- `verdict.py`, `reasons.py`: the result, and shared sentences of reports.
 """

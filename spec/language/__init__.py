@@ -25,6 +25,16 @@ Engines rest on these rules:
   takes a step of the abstract protocol.
 
 Values are immutable. Records keep their hash, because a message is looked up far more often than it is made.
+
+Also in this folder:
+
+- `values.py`, `protocol.py`, `context.py`: what a spec means under CPython.
+- `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
+- `operators.py`, `arithmetic.py`, `expressions.py`: parse symbols such as `in`, symbols such as `+`, and calls such as `max`.
+- `types.py`, `annotations.py`: types, and how they are written.
+- `environment.py`, `checks.py`: visible names, and checks beyond types.
+- `channels.py`, `captions.py`: faults of channels, and captions of actions.
+- `source.py`, `errors.py`: places and errors.
 """
 
 from spec.language.context import Scope

@@ -30,4 +30,9 @@ of its parameters, is one more search for loops: `lamport_mutex.py` with 3 nodes
 
 **What is given up.** Symmetry and partial-order reduction would merge or drop loops, and a depth limit or a constraint would cut them. With one of
 these, liveness is not checked, and the report says so.
+
+Also in this folder:
+
+- `check.py`: checks the temporal properties of a protocol.
+- `cycles.py`: algorithms on graphs.
 """

@@ -51,6 +51,16 @@ permutations, and is rejected if the quorum system tells elements apart.
 full, so a state takes at most 16 bytes with its links. Two levels of rows come on top. The old table gives its memory back while
 the new one fills. `--max-memory` limits the whole process, with Python and the compiler: before each slice, the search adds what
 the slice may need, and ends as INCONCLUSIVE if that is too much.
+
+Also in this folder:
+
+- `values.py`, `expressions.py`, `actions.py`, `emitter.py`: write the code for operators, binders and statements.
+- `symmetry.py`, `dead_messages.py`, `refinement.py`: write the code for reductions and mappings.
+- `runtime.py`, `engine.py`, `chunks.py`: hashing, the table of fingerprints, and the stored states.
+- `cache.py`: machine code on disk (`behaviour/cache_folder.py` says where).
+- `saved.py`, `visited.py`, `late.py`, `wide_kernel.py`: searches on disk or on many machines.
+- `random_walks.py`, `walk_kernel.py`: random walks.
+- `state_graph.py`: the graph for liveness.
 """
 
 from model_check.explore.native.engine import source

@@ -33,4 +33,12 @@ dissertation, section 10.2.1). A crash removes the lines that wait, but they mus
 **What a crash has left on disk** is the only choice: some of the lines that waited, part of an AppendEntries, a vote
 (`restarts.py`). It is searched, up to a limit. Whatever is found leads to the same state of the node, so later lines never
 reopen the choice.
+
+Also in this folder:
+
+- `lines.py`: the header and the fields of a line.
+- `roles.py`: the steps to a term and a role.
+- `pending_lines.py`: lines that wait for a disk write.
+- `reasons.py`, `messages.py`: why a line or a message is invalid.
+- `merge.py`: `trace merge`.
 """

@@ -4,6 +4,12 @@ Expressions are trees of frozen dataclasses; each node carries its type and its 
 Parts are evaluated in the order of a node's fields, and all of them unless the node says otherwise. Places are for messages and
 comments only: an engine never decides by them.
 A name is a parameter, a `let` or a bound variable; names are unique within one definition.
+
+Modules:
+
+- `expressions.py`: expressions and domains.
+- `definitions.py`: statements, actions and properties.
+- `analysis.py`: walks the IR.
 """
 
 from spec.language.ir.analysis import *  # noqa: F403  # engines write `ir.walk`
