@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Any
 
 import click
 
@@ -23,7 +22,17 @@ from spec.language import Protocol
 @start_options
 @click.option("--timeout", type=click.FloatRange(min=0, min_open=True), default=None, metavar="SECONDS", help="Stop after this time.")
 @output_options
-def bmc(*, protocol: Protocol, properties: tuple[str, ...], from_file: str | None, at: int | None, output: Output, **settings: Any) -> int:
+def bmc(
+    *,
+    protocol: Protocol,
+    depth: int,
+    constraints: tuple[str, ...],
+    properties: tuple[str, ...],
+    from_file: str | None,
+    at: int | None,
+    timeout: float | None,
+    output: Output,
+) -> int:
     """Search for a violation within DEPTH steps, with Z3.
 
     Use it where `check` finds too many states. Z3 tries 0 steps, then 1, 2, ... up to DEPTH, so the first violation has the fewest steps.
@@ -37,7 +46,7 @@ def bmc(*, protocol: Protocol, properties: tuple[str, ...], from_file: str | Non
         def progress(depth: int, _: float) -> None:
             show(f"no violation within {depth} steps")
 
-        result = run_bmc(protocol, properties=properties or None, start=start, progress=progress, **settings)
+        result = run_bmc(protocol, depth, constraints=constraints, properties=properties or None, start=start, timeout=timeout, progress=progress)
     if from_file is not None:
         result.bounds = replace(result.bounds, start=words_of_start(start, from_file))
     return output.finish(protocol, result, print_bmc)

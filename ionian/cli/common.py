@@ -151,8 +151,12 @@ start_options = together(
 
 def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
     """The settings of a search. If the user has not chosen a reduction, the protocol's default is used, unless it conflicts with another option."""
-    possible = {"symmetry": not protocol.quorum_systems, "eager": asked["max_depth"] is None}
-    return asked | {name: possible[name] and name in protocol.default_reductions for name in possible if asked[name] is None}
+    symmetry, eager = asked["symmetry"], asked["eager"]
+    if symmetry is None:
+        symmetry = "symmetry" in protocol.default_reductions and not protocol.quorum_systems
+    if eager is None:
+        eager = "eager" in protocol.default_reductions and asked["max_depth"] is None
+    return asked | {"symmetry": symmetry, "eager": eager}
 
 
 def after_counterexample(html_file: Path | None) -> str:

@@ -111,7 +111,9 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
 @output_option("--history", "history_file", help_text="Write the history of the last run, for `ionian linearize`.")
 @output_option("--trace", "trace_file", help_text="Write what the nodes of the last run did, for `ionian trace validate` (raft only).")
 @output_option("--json", "json_file", help_text="Write the verdicts.")
-def run_cluster(*, seed: int, runs: int, full: bool, history_file: Path | None, trace_file: Path | None, json_file: Path | None, **asked: Any) -> int:
+def run_cluster(
+    *, protocol: str, model: str, seed: int, runs: int, full: bool, history_file: Path | None, trace_file: Path | None, json_file: Path | None, **asked: Any
+) -> int:
     """Test a simulated cluster under faults.
 
     PROTOCOL is raft, multi-paxos or paxos: the code in impl/ that runs. Clients read and write while nodes crash, messages get
@@ -125,7 +127,6 @@ def run_cluster(*, seed: int, runs: int, full: bool, history_file: Path | None, 
     Exit status: 0 all histories are linearizable; 1 one is not, a node failed, or clients were not served; 2 usage error;
     3 interrupted.
     """  # noqa: D301  # \b is for click
-    protocol, model = asked["protocol"], asked["model"]
     if protocol == "paxos" and model != "register":
         raise click.UsageError(f"--model {model}: paxos decides a single value; leave --model out", click.get_current_context())
     if trace_file is not None and protocol != "raft":
@@ -135,9 +136,10 @@ def run_cluster(*, seed: int, runs: int, full: bool, history_file: Path | None, 
     with live(console(stderr=True), Text, f"simulating seed {seed}") as progress:
         for of_run in range(seed, seed + runs):
             traced.clear()
-            done.append(last := _run(of_run, TraceLines(traced.append) if trace_file else None, **asked))
+            last = _run(of_run, TraceLines(traced.append) if trace_file else None, protocol=protocol, model=model, **asked)
+            done.append(last)
             progress(f"run {number(len(done))} of {number(runs)}")
-            if done[-1].status:
+            if last.status:
                 break
     if history_file is not None:
         write_file(history_file, to_text(last.simulation.history, [(fault, describe_fault(fault)) for fault in last.faults if fault.at <= last.simulation.now]))

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import click
 
 from ionian.cli.common import Output, SpecCommand, engine_option, output_options, property_option
@@ -19,11 +17,11 @@ from spec.language import Protocol
 @click.option("--steps", type=click.IntRange(min=1), default=100, show_default=True, help="How long each walk is at most.")
 @property_option
 @output_options
-def simulate(*, protocol: Protocol, properties: tuple[str, ...], output: Output, **settings: Any) -> int:
+def simulate(*, protocol: Protocol, engine: str, seed: int, walks: int, steps: int, properties: tuple[str, ...], output: Output) -> int:
     """Check random runs, also of large clusters.
 
     Every property of SPEC is checked at every step. If no violation is found, there may still be one in a run that was not tried.
     """
     with live_progress(console(stderr=True)) as progress:
-        result = run_simulation(protocol, properties=properties or None, progress=progress, **settings)
+        result = run_simulation(protocol, engine=engine, seed=seed, walks=walks, steps=steps, properties=properties or None, progress=progress)
     return output.finish(protocol, result, print_simulation)

@@ -333,7 +333,7 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
         out.print()
     where = {
         "holds": f"every step is a step of {result.abstract} or a stutter, in every reachable state of this scope{depth}",
-        "violated": f"step {len(result.trace.steps) if result.trace else 0} is no step of {result.abstract}",
+        "violated": f"step {len(result.trace.steps) if result.trace else 0} is not a step of {result.abstract}",
         "inconclusive": f"stopped: {result.stopped}",
     }
     out.print(verdict_line(result.verdict, where[result.verdict]))

@@ -104,7 +104,7 @@ def _refinement_reason(abstract: str, trace: Trace, images: tuple[State, ...]) -
     if not trace.steps:
         return {"name": name, "doc": f"{abstract} does not start in this state.", "values": [repr(images[0])]}
     before, after = images
-    doc = f"Step {len(trace.steps)} is no step of {abstract}."
+    doc = f"Step {len(trace.steps)} is not a step of {abstract}."
     return {"name": name, "doc": doc, "values": [f"{abstract} before: {before!r}", f"{abstract} after: {after!r}"]}
 
 

@@ -31,6 +31,7 @@ Also in this folder:
 - `run.py`, `run_values.py`, `lookups.py`: a behaviour whose steps are given.
 - `verdict.py`: verdicts, exit statuses and JSON.
 - `deadlock.py`: explains a deadlock.
+- `senders.py`: which step sent a message in a channel.
 - `fairness.py`, `endless.py`: fairness conditions, and loops that violate liveness.
 - `effects.py`, `history.py`: what an action writes, and which history variables a search ignores.
 - `input_lines.py`, `files.py`, `cache_folder.py`: input files, output files, and the place of the cache.

@@ -1,4 +1,4 @@
-"""The cache folder: compiled programs, and the finished obligations of unfinished proofs."""
+"""Where compiled programs are cached."""
 
 from __future__ import annotations
 

@@ -152,7 +152,10 @@ def violation(protocol: Protocol, name: str, trace: Trace) -> Explanation | None
     if prop is None:
         return None
     if prop.kind in ir.TEMPORAL:
-        return next((explain(protocol, name, wrong, arguments=i.arguments) for i in instances(protocol, prop) if (wrong := i.wrong_for_ever(trace))), None)
+        for instance in instances(protocol, prop):
+            if (wrong := instance.wrong_for_ever(trace)) is not None:
+                return explain(protocol, name, wrong, arguments=instance.arguments)
+        return None
     states = (trace.states[-2] if trace.steps else state, state) if prop.on_step else (state,)
     with guarded(protocol, f"property `{name}`", state):
         return None if protocol.holds(prop, *states) else explain(protocol, name, *states)

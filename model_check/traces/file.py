@@ -1,4 +1,4 @@
-"""Shared parts of the trace decoders: numbered lines, typed fields, and errors with line and field."""
+"""Shared parts of the trace decoders: files that may be compressed or cut off, and typed fields."""
 
 from __future__ import annotations
 

@@ -148,7 +148,7 @@ def test_a_protocol_without_lanes_has_its_steps():
 def test_a_violated_refinement_shows_the_abstract_states():
     protocol = Voting(SMALL_PAXOS, without=("vote only where it is safe",))
     reason = data_of(write_page(protocol, refine(protocol, Consensus, engine="interpreter").trace))["reason"]
-    assert (reason["name"], reason["doc"]) == ("refinement of Consensus", "Step 4 is no step of Consensus.")
+    assert (reason["name"], reason["doc"]) == ("refinement of Consensus", "Step 4 is not a step of Consensus.")
     assert reason["values"] == ["Consensus before: chosen = {v1}", "Consensus after: chosen = {v1, v2}"]
 
 

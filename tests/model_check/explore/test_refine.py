@@ -84,7 +84,7 @@ def test_a_refused_step_is_written_and_replayed(tmp_path: Path, capsys: pytest.C
     assert run(["refine", "paxos", "voting", *broken, "--symmetry"]) == 1
     out = capsys.readouterr().out
     assert "No step of Voting does what step 7 does to its state:\n  votes: + Vote(" in out
-    assert "VIOLATED  step 7 is no step of Voting\n" in out
+    assert "VIOLATED  step 7 is not a step of Voting\n" in out
     assert run(["refine", "paxos", "voting", *broken, "--symmetry", "--itf", str(file)]) == 1
     capsys.readouterr()
     assert run(["replay", str(file)]) == 0
