@@ -22,7 +22,7 @@ everything that was committed when the read arrived (Raft: dissertation, section
 - a short run for each situation (`situations.py`): events that belong together and rarely follow each other by chance. An example is a
   leader that is cut off just as it hands over.
 - a run in which anything may happen at any time (`chaos.py`), the situations too. Each event is a method call on a cluster (`cluster.py`).
-- brief runs of the same kind, which end in the middle.
+- brief runs of the same kind, after which a bare majority must commit one command.
 - a run of `impl/simulation`, in virtual time and with faults.
 - for every third seed, runs of large actions such as whole elections, which the spec guides to rare states (`schedules.py`).
 
@@ -36,4 +36,7 @@ shows. Some also demand what the spec does not, such as the limits of the Config
 **The report** names the first event that the spec does not allow, the guard that forbids it, and a short run that still fails. To shorten a
 run, it leaves out events (`shrink.py`), takes fewer nodes and simpler settings, and tries variations (`shorten.py`). The other events must
 still mean the same then: the same message arrives, and the same timer expires (`repeat.py`).
+
+`campaign.py` goes through the seeds, and `quorums.py` samples quorum systems. A result is a record of `violation.py`. Its words come from `reason.py` (why),
+`describe.py` (events) and `views.py` (stuck nodes). `own_raft/` runs a user's Raft.
 """

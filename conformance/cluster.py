@@ -51,7 +51,7 @@ class Cluster:
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         self.hosts: Mapping[int, Any] = self._make_hosts(nodes, seed, settings)
-        self.checker = self.checker_class(self.hosts)
+        self.checker: Any = _ignore if is_hurried() else self.checker_class(self.hosts)
         self._seed, self._settings = seed, settings
         self.links: dict[tuple[int, int], list[Any]] = {(a, b): [] for a in self.hosts for b in self.hosts}
         self.moves: list[Move] = []
@@ -66,10 +66,8 @@ class Cluster:
         """The number of commands and reads so far."""
         self.refusal: Exception | None = None
         """Why a node refused the last request that was refused."""
-        self.patience = PATIENCE
+        self.patience = PATIENCE // 5 if is_hurried() else PATIENCE
         """A cluster is stuck if a client of `recover` waits for more ticks than this."""
-        if is_hurried():
-            self.checker, self.patience = _ignore, PATIENCE // 5
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Any]:
         return simulation.Cluster(self.protocol, nodes, settings).hosts(seed, CommandLog)
@@ -404,7 +402,7 @@ class Effect:
 
     def __str__(self) -> str:
         if self.move[0] == "recover":
-            return f"the faults end, and clients send requests{f'; {self.move[1]}' if self.move[1] != World() else ''}"
+            return f"the faults end, and clients send requests{f'; {self.move[1]}' if str(self.move[1]) else ''}"
         if self.move[0] == "lose":
             return f"{describe_message(self.message, short=True)} to n{self.move[2]} is lost"
         happened = self.event or self._attempted()

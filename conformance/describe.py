@@ -15,7 +15,7 @@ from model_check.behaviour.wording import abridged, listed
 
 _MOST_NAMED = 4
 _ADDRESS = ("sender", "receiver")
-_SHORT = ("term", "ballot", "entries", "leader_commit", "snapshot", "success", "vote_granted", "pre_vote")
+_SHORT = ("term", "ballot", "entries", "leader_commit", "snapshot", "success", "vote_granted", "pre_vote", "read_round", "first_slot", "commit_index")
 """The fields of a short description, where they have a value."""
 
 

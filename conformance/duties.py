@@ -12,11 +12,13 @@ from collections.abc import Sequence
 from copy import deepcopy
 from itertools import product
 from typing import Any
+from unittest.mock import patch
 
-from conformance.progress import leadership
+from conformance.progress import Stuck, World, hurried, leadership
 from conformance.runs import with_settings
-from conformance.situations import elect_among, pass_time, rest, settle, talk
+from conformance.situations import elect_among, pass_time, rest, round_trip, settle, talk
 from conformance.violation import BrokenDuty
+from impl.simulation import cluster as simulation
 from model_check.behaviour.wording import listed
 from model_check.traces.reasons import Reason
 
@@ -91,6 +93,37 @@ def no_work_is_hidden(c: Any) -> None:
             c.work(n)
 
 
+@with_settings()
+def read_outlives_a_former_leader(c: Any) -> None:
+    """A leader is replaced while it alone holds a command. A follower's read reaches it first, and then it crashes. No client asks again."""
+    former, *others = settled(c)
+    c.propose(former)
+    c.work(former)
+    leader = elect_among(c, others)
+    pass_time(c, others, 4)
+    c.isolate(former)
+    (reader,) = rest(c, former, leader)
+    c.read(reader)
+    round_trip(c, reader, former, leader)
+    c.crash(former)
+    pass_time(c, others, LONG)
+    demand(c, c.hosts[reader].answered, f"n{reader} has not answered a read for {LONG} ticks", "A read ends if the leader stays and no message is lost.")
+
+
+@with_settings()
+def any_ids(c: Any) -> None:
+    """The nodes of a second cluster have the ids 70, the lowest legal one, and 9. Each is the first candidate once."""
+    ids = (70, 1 if c.protocol == "raft" else 0, 9)
+    for first in ids:
+        with patch.object(simulation.Cluster, "ids", ids), hurried():
+            other = type(c)()
+        elect_among(other, ids, first)
+        try:
+            other.recover(World())
+        except Stuck as stuck:
+            demand(c, False, str(stuck), "Nodes may have any ids that Config accepts.")
+
+
 def commands_in(message: Any) -> Sequence[bytes]:
     """The commands that a message carries."""
     return getattr(getattr(message, "entries", message), "commands", ())
@@ -106,5 +139,5 @@ def demand_backpressure(c: Any, setting: str) -> None:
     demand(c, accepted == 4, f"n{leader} accepted {accepted} uncommitted commands; {setting} has room for 4", "A leader accepts commands up to its limit.")
 
 
-DUTIES = (leader_stays, batches_keep_their_order, messages_are_limited, no_work_is_hidden)
+DUTIES = (leader_stays, batches_keep_their_order, messages_are_limited, no_work_is_hidden, read_outlives_a_former_leader, any_ids)
 """The runs, for three nodes."""

@@ -60,9 +60,9 @@ _hurried = ContextVar("hurried", default=False)
 
 
 @contextmanager
-def hurried(hurry: bool = True) -> Iterator[None]:
+def hurried() -> Iterator[None]:
     """New clusters have no checker, and their clients a fifth of the patience. So runs of stuck clusters are shortened quickly."""
-    before = _hurried.set(hurry)
+    before = _hurried.set(True)
     try:
         yield
     finally:
@@ -106,6 +106,8 @@ class World:
     """This node's disk is slower than the way to another node and back."""
     slow_clock: int | None = None
     """This node's clock misses some ticks."""
+    brief: bool = False
+    """Clients send only one command, and the faults never end. This is cheap enough for the end of every run."""
 
     def __repr__(self) -> str:
         return f"World({', '.join(f'{name}={getattr(self, name)!r}' for name in self._faults())})"
@@ -144,7 +146,7 @@ def draw_world(random: Random, cluster: Cluster) -> World:
     """A random world in which the cluster must serve its clients."""
     ids, config, is_quorum = list(cluster.hosts), next(iter(cluster.hosts.values())).config, _quorums(cluster)
     random.shuffle(ids)
-    ids.sort(key=lambda n: n != leader_of(cluster) or random.random() < 0.5)  # the loss of a leader tells most
+    ids.sort(key=lambda n: (n != leader_of(cluster) and cluster.hosts[n].node is not None) or random.random() < 0.5)  # leaders and crashed nodes first
     down = tuple(sorted(ids[: random.randint(0, (len(ids) - 1) // 2)]))
     if not is_quorum(frozenset(ids) - {*down}):
         down = ()
@@ -160,6 +162,12 @@ def draw_world(random: Random, cluster: Cluster) -> World:
     if getattr(config, "election_ticks", 10) > getattr(config, "heartbeat_ticks", 1) + 1 and random.random() < 0.3:
         world["slow_clock"] = random.choice(up)
     return World(**world)
+
+
+def bare_majority(random: Random, cluster: Cluster) -> World:
+    """A brief world in which as many nodes as possible are down. Each of the others is then needed."""
+    ids = sorted(cluster.hosts, key=lambda n: (cluster.hosts[n].node is not None, n != leader_of(cluster), random.random()))
+    return World(down=tuple(sorted(ids[: (len(ids) - 1) // 2])), in_flight_lost=True, brief=True)
 
 
 def _quorums(cluster: Cluster) -> Callable[[frozenset[int]], bool]:
@@ -183,6 +191,8 @@ def demand_progress(cluster: Cluster, world: World) -> None:
         world = replace(world, cut=None)
     clients = Clients(cluster)
     clients.use(world)
+    if world.brief:
+        return
     if world.down:
         others = sorted((n for n in cluster.hosts if n not in world.down), key=lambda n: n != leader_of(cluster))
         down = tuple(others[: len(world.down)])
@@ -220,7 +230,7 @@ class Clients:
                 c.cut(*way)
         c.report_losses()
         self._since += [f"{node_names(back)} {'restarts' if len(back) == 1 else 'restart'}"] if back else []
-        self._since += [str(replace(world, down=()))] if replace(world, down=(), late=False) != World() else []
+        self._since += [str(replace(world, down=()))] if replace(world, down=(), late=False, brief=False) != World() else []
         if not world.late:
             self._crash()
         if any(hasattr(host.node, "role") for host in c.hosts.values()):
@@ -230,6 +240,9 @@ class Clients:
 
     def _use_log(self) -> None:
         """Read, write and transfer leadership. The first read comes before any command, which could help it."""
+        if self.world.brief:
+            self._write(1)
+            return
         self._read(self._connected()[-1])
         self._write(1)
         if self.world.late:
@@ -314,13 +327,13 @@ class Clients:
         raise self._stuck(f"no leader has handed over to n{target} for {self.cluster.patience:,} ticks, though it was asked every {_AGAIN} ticks")
 
     def _compare(self) -> None:
-        """All nodes that have applied the last command must have applied the same ones before it."""
+        """All nodes that have applied the last command must have applied the same ones before it. A repetition of it may still be on its way."""
         first, *others = self._connected()
         commands = self.cluster.hosts[first].machine.commands
         for n in others:
             found = self.cluster.hosts[n].machine.commands
-            if found != commands:
-                place = next((i for i, (a, b) in enumerate(zip(commands, found, strict=False)) if a != b), min(len(commands), len(found)))
+            place = next((i for i, (a, b) in enumerate(zip(commands, found, strict=False)) if a != b), None)
+            if place is not None:
                 raise self._stuck(f"n{first} and n{n} have applied different commands, from number {place + 1:,} on")
 
     def _wait(self, what: str, at: int | None, ask: Callable[[int], bool], done: Callable[[], bool], missing: Callable[[], str]) -> None:

@@ -2,33 +2,63 @@
 
 The index at which a read is answered must cover everything that was committed when the read arrived (Raft: dissertation, section 6.4;
 Multi-Paxos: `impl/multi_paxos/reads.py`).
+
+A stale answer needs a rare run: other nodes must commit at just the right time. So the checker also refuses an answer that is right by luck.
+Since the read arrived, the node must have heard from a member of each quorum, directly or through others. Otherwise this quorum could have committed
+more, and the node would give the same answer. Vector clocks tell whom a node has heard from.
+Leases fail this check, because clocks may stand still in a run.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Collection, Iterable
+from typing import Any
 
+from conformance.describe import node_names
 from impl import multi_paxos, raft
+from impl.simulation import events
 from model_check.behaviour.wording import counted
 
 
 class Reads:
-    """The reads of a run."""
+    """The reads of a run with the nodes 1, 2 and so on. Its time is the number of reads that have arrived."""
 
-    def __init__(self) -> None:
-        self._asked: dict[bytes, int] = {}
+    def __init__(self, nodes: Collection[int], is_quorum: Callable[[frozenset[int]], bool]) -> None:
+        self._is_quorum = is_quorum
+        self._asked: dict[bytes, tuple[int, int]] = {}
+        self._heard = {n: [0] * len(nodes) for n in nodes}
+        """For each node: the time of its latest news from each other node."""
+        self._sent: dict[int, tuple[Any, list[int]]] = {}
+        """Each message by its identity, with what its sender had heard."""
 
     def asked(self, context: bytes, committed: int) -> None:
         """Remember how many entries were committed when a read arrived. If a client repeats the read, its first arrival counts."""
-        self._asked.setdefault(context, committed)
+        self._asked.setdefault(context, (len(self._asked) + 1, committed))
 
-    def wrong(self, answers: Iterable[raft.ReadState | multi_paxos.ReadState]) -> str:
-        """What is wrong with the first stale answer; empty if there is none."""
+    def observe(self, event: events.Event) -> None:
+        """Follow the messages of an event."""
+        n = event.host
+        if type(event) is events.Deliver:
+            if (sent := self._sent.get(id(event.message))) and sent[1] != self._heard[n]:
+                self._heard[n] = [*map(max, self._heard[n], sent[1])]
+        elif self._asked and (messages := getattr(event, "messages", None)):
+            self._heard[n][n - 1] = len(self._asked)
+            for m in messages:
+                self._sent[id(m)] = m, self._heard[n][:]
+
+    def wrong(self, n: int, answers: Iterable[raft.ReadState | multi_paxos.ReadState]) -> str:
+        """What is wrong with the first wrong answer of a node; empty if there is none."""
         for answer in answers:
-            committed = self._asked.get(answer.context)
-            if committed is not None and answer.read_index < committed:
+            time, committed = self._asked.get(answer.context, (0, 0))
+            if answer.read_index < committed:
                 return (
                     f"stale read: {answer.context!r} may be answered at index {answer.read_index}, "
                     f"but {counted(committed, 'entry was', 'entries were')} committed when it arrived"
+                )
+            unheard = [m for m, heard in enumerate(self._heard[n], 1) if heard < time and m != n]
+            if self._is_quorum(frozenset(unheard)):
+                return (
+                    f"a stale read is possible: n{n} answers {answer.context!r}, but its news from {node_names(unheard)} is older than this read. "
+                    "That quorum could have committed more"
                 )
         return ""

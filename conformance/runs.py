@@ -13,6 +13,7 @@ from conformance.chaos import Chaos, Recorder, Situation
 from conformance.checker import RefinementChecker
 from conformance.cluster import Cluster, Play
 from conformance.limits import limits_restored
+from conformance.progress import World, bare_majority, draw_world
 from conformance.quorums import draw_quorums
 from conformance.schedules import Guide, Player
 from conformance.situations import settle
@@ -109,11 +110,11 @@ class Runs:
         yield self.chaos(seed, nodes)
         if not self.make_node:  # the simulator runs only Ionian's own implementations
             yield self.simulation(seed, nodes)
-        # Brief runs end in the middle. To let a cluster recover takes longer than the run, so many of these reach more states of the spec.
-        yield from (self._random_run(f"brief run {number} of {seed}", seed, nodes, _BRIEF_EVENTS, recover=False) for number in range(_BRIEF))
+        # Brief runs end with one command. To let a cluster recover fully takes longer than the run, so many of these reach more states of the spec.
+        yield from (self._random_run(f"brief run {number} of {seed}", seed, nodes, _BRIEF_EVENTS, brief=True) for number in range(_BRIEF))
         if seed in _GUIDED_SEEDS and nodes > 1:
             guide = Guide(self.cluster, nodes, Random(f"guide {seed}"))
-            yield from (self.guided(guide, nodes, recover=number % 10 == 9) for number in range(self.guided_runs))
+            yield from (self.guided(guide, nodes, draw_world if number % 10 == 9 else bare_majority) for number in range(self.guided_runs))
 
     def _settings(self, random: Random, nodes: int) -> dict[str, Any]:
         """Random settings of a run, with a quorum system if the implementation has a choice."""
@@ -129,19 +130,19 @@ class Runs:
         """A run written by hand."""
         cluster = self.cluster_for(happens, nodes)
         outcome = self._followed(lambda: happens(cluster), cluster.checker, cluster.play, Counter([BY_HAND]))
-        if outcome.failure is not None and isinstance(outcome.failure.error, BrokenDuty):
+        if outcome.failure is not None and (isinstance(outcome.failure.error, BrokenDuty) or not cluster.moves):
             return replace(outcome, failure=replace(outcome.failure, duty=happens))
         return outcome
 
     def situation(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A short run with one of the situations."""
-        return self._random_run(f"situation {number} of {seed}", seed, nodes, situation=self.situations[number])
+        """A short run with one of the situations. Once each size of cluster has had them all, half of them end briefly."""
+        return self._random_run(f"situation {number} of {seed}", seed, nodes, situation=self.situations[number], brief=seed > 9 and (number + seed) % 2 == 0)
 
     def chaos(self, seed: int, nodes: int, count: int = CHAOTIC_EVENTS) -> Outcome:
         """A run in which anything may happen at any time. At its end the faults stop, and the cluster must serve clients again."""
         return self._random_run(f"chaos {seed}", seed, nodes, count)
 
-    def _random_run(self, name: str, seed: int, nodes: int, count: int = 0, *, situation: Situation | None = None, recover: bool = True) -> Outcome:
+    def _random_run(self, name: str, seed: int, nodes: int, count: int = 0, *, situation: Situation | None = None, brief: bool = False) -> Outcome:
         """So many random events, or a situation in a cluster at rest, sometimes after another situation. The name seeds the choices."""
         random = Random(name)
         cluster = self.cluster(nodes, seed, **self._settings(random, nodes))
@@ -156,13 +157,12 @@ class Runs:
                 chaos.situation(situation)
             for _ in range(count):
                 chaos.event()
-            if recover:
-                chaos.happened[UNDECIDED] += not cluster.recover()
+            chaos.happened[UNDECIDED] += not cluster.recover(bare_majority(random, cluster) if brief else None)
 
         return self._followed(go, cluster.checker, cluster.play, chaos.happened)
 
-    def guided(self, guide: Guide, nodes: int, *, recover: bool = False) -> Outcome:
-        """The run of a guide's next schedule."""
+    def guided(self, guide: Guide, nodes: int, world: Callable[[Random, Cluster], World] | None = None) -> Outcome:
+        """The run of a guide's next schedule. At its end, the cluster must serve clients in a world, if one is given."""
         schedule = guide.draw()
         cluster = self.cluster(nodes, schedule.seed, **self._settings(Random(schedule.seed), nodes))
 
@@ -172,8 +172,8 @@ class Runs:
                 player.play(action)
                 states.append(cluster.checker.abstract_state())
             guide.learn(schedule, states)
-            if recover:
-                cluster.recover()
+            if world is not None:
+                cluster.recover(world(Random(len(cluster.moves)), cluster))
 
         return self._followed(go, cluster.checker, cluster.play, Counter([GUIDED]))
 

@@ -11,7 +11,7 @@ The search counts events, not seconds. So it ends with the same run on every mac
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterator
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 from random import Random
 from typing import Any, NamedTuple
@@ -59,15 +59,19 @@ def shorten(failure: Failure, runs: Runs) -> Failure:
     kind = type(failure.error)
     if type(failure.play.replay()[0]) is not kind:
         return failure  # a duty holds only for the whole run in which it is demanded
-    search, minimal = _Search(failure.play, kind, runs), False
-    with suppress(KeyboardInterrupt, _TooLong), brief_searches(), hurried(kind is Stuck):
-        search.go()
-        minimal = True
-    # A brief search may raise a false alarm, and a cluster may be slow, not stuck. Only the whole check decides.
-    for play in reversed(search.found):
-        error, moves = play.replay()
-        if type(error) is kind:
-            return Failure(error, replace(play, moves=moves), failure.length, minimal and play is search.found[-1])
+    # A hurried search may end with a false alarm, or with a cluster that is slow, not stuck. Then a second one makes the whole check each time.
+    for hurry in (hurried() if kind is Stuck else brief_searches(), nullcontext()):
+        search, finished = _Search(failure.play, kind, runs), False
+        with suppress(KeyboardInterrupt, _TooLong), hurry:
+            search.go()
+            finished = True
+        for play in reversed(search.found):
+            error, moves = play.replay()
+            if type(error) is kind:
+                failure = Failure(error, replace(play, moves=moves), failure.length, finished and play is search.found[-1])
+                break
+        if failure.minimal or not finished:
+            break
     return failure
 
 

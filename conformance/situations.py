@@ -7,6 +7,7 @@ In each, the first node is the leader, unless a random run has none at that mome
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
+from itertools import product
 from typing import Any
 
 MOST_TICKS = 40
@@ -130,6 +131,21 @@ def read_kept_over_a_loss_of_leadership(c: Any, leader: int, other: int) -> None
     elect_among(c, [leader, *majority], leader)
 
 
+def overlapping_reads(c: Any, leader: int, other: int) -> None:
+    """A second read arrives at any node while the confirmations of the first are on their way."""
+    for first, second in product((leader, other), repeat=2):
+        c.read(first)
+        tell(c, first, leader)
+        for n in rest(c, leader):
+            c.deliver_all(first, n)
+            tell(c, leader, n)
+        c.read(second)
+        tell(c, second, leader)
+        talk(c, sorted(c.hosts, key=lambda n: n == leader), 1)
+        tell(c, leader, second)
+        talk(c, rest(c))
+
+
 def answer_from_before_a_restart(c: Any, leader: int, other: int) -> None:
     """A node's answer arrives after its receiver has crashed, restarted and been elected again."""
     c.propose(leader)
@@ -187,6 +203,7 @@ def everybody_restarts(c: Any, leader: int, other: int) -> None:
 SITUATIONS: tuple[Callable[[Any, int, int], None], ...] = (
     deposed_without_notice,
     read_kept_over_a_loss_of_leadership,
+    overlapping_reads,
     answer_from_before_a_restart,
     crash_within_a_write,
     slow_disk_at_the_leader,

@@ -41,7 +41,7 @@ def _raft(n: int, node: raft.Raft, applied: int) -> list[str]:
     transfer = f", hands over to n{node.transfer_target}" if node.transfer_target is not None else ""
     window = node.config.max_inflight
     return [f"n{n} leads term {node.current_term}{transfer}: {log}"] + [
-        f"  sees n{p.id}: {p.flow.value}, match_index {p.match_index}, next_index {p.next_index}, {len(p.inflight)} of at most {window} messages unanswered"
+        f"  sees n{p.id}: {p.flow.value}, match_index {p.match_index}, next_index {p.next_index}, {len(p.inflight)} of {window} in flight"
         for p in node.followers
     ]
 

@@ -38,6 +38,7 @@ class Difference:
         if self.implementation == NOT_SENT:
             return f"the implementation did not send {_shown(self.spec)}; the spec sends it here"
         verb = "has" if isinstance(self.implementation, str) else "is"
+        verb = f"on disk {verb}" if self.variable in ("max_bal", "max_vote") else verb
         found, wanted = (
             words.get(f"ballot={value}", show(value)) if isinstance(value, Ballot) else _shown(value) for value in (self.implementation, self.spec)
         )

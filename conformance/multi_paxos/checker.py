@@ -53,7 +53,7 @@ class Checker(PaxosChecker):
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)
         self.slots, self.hosts = SLOTS, hosts
         super().__init__(self._empty_run(translation), translation, CheckedNode, Accept)
-        self.reads = Reads()
+        self.reads = Reads(hosts, lambda some: any(q <= {*map(translation.acceptor, some)} for q in translation.quorums))
         self._writing: dict[int, Sequence[RunOfSlots]] = {}
         """The votes that each node is writing."""
         self._chosen: list[Value] = []
@@ -63,6 +63,7 @@ class Checker(PaxosChecker):
 
     def check(self, event: events.Event) -> None:
         """Check the state after an event."""
+        self.reads.observe(event)
         match event:
             case events.BeginWrite(messages=sent):
                 self._check(event, sent, [])
@@ -135,7 +136,7 @@ class Checker(PaxosChecker):
         self._writing[host.id] = ready.votes
         if ready.committed is not None:
             self._check_applied(host, ready.committed)
-        if wrong := self.reads.wrong(ready.read_states):
+        if wrong := self.reads.wrong(event.host, ready.read_states):
             raise WrongEvent(wrong)
 
     def _check_applied(self, host: CheckedNode, committed: Commands) -> None:

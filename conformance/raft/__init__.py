@@ -33,6 +33,9 @@ the spec. No mistake can hide behind that (`tests/conformance/test_raft_toleranc
   Whether it commits what it may is checked in runs that leave no excuse (`duties.py`).
 - *It sends again what the receiver holds* (`RaftSearch._stronger`). These entries are compared with the leader's log all the same.
 - *It acknowledges fewer entries than it holds* (`RaftSearch.acknowledge`). To acknowledge more is a mistake, and is found.
+
+`translation.py` translates messages, and `reasons.py` says why an event is wrong. `cluster.py`, `scenarios.py` and `situations.py` make the runs.
+`storage.py` tests a user's storage.
 """
 
 from conformance.raft.cluster import Cluster

@@ -64,7 +64,7 @@ class Checker(RefinementChecker):
         super().__init__(RaftSearch(run, self.translation), self.translation.legend)
         self.nodes = {n: NodeState(host, Node(n - 1), view_of(_node(host))) for n, host in hosts.items()}
         self.comparison = Comparison(self.run, self.translation, self.nodes.values())
-        self.reads = Reads()
+        self.reads = Reads(hosts, lambda some: 2 * len(some) > len(hosts))
         self._empty = 0
         self._tracked = {n: TrackedNode(s, s.view) for n, s in self.nodes.items()}
         self._handlers: dict[type, Callable[[TrackedNode, Any], None]] = {
@@ -79,6 +79,7 @@ class Checker(RefinementChecker):
     def __call__(self, event: events.Event) -> None:
         """Check the state after an event."""
         self.events += 1
+        self.reads.observe(event)
         tracked = self._tracked[event.host]
         if not isinstance(event, (events.BeginWrite, events.FinishWrite)):
             self._empty = 0
@@ -141,7 +142,7 @@ class Checker(RefinementChecker):
             note = sent_before_written([m for m in event.messages if _waits(m)])
             raise self._violation(t, mark, event, differences, note, batch=t.writing, sent=event.messages)
         self._empty = 0 if _holds_work(ready) else self._empty + 1
-        wrong = self.reads.wrong(ready.read_states) if self._empty < ENDLESS else f"n{s.host.id} hands out empty Readys without end"
+        wrong = self.reads.wrong(event.host, ready.read_states) if self._empty < ENDLESS else f"n{s.host.id} hands out empty Readys without end"
         if wrong:
             raise self._violation(t, mark, event, note=wrong)
 

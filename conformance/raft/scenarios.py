@@ -8,9 +8,10 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
+from conformance.progress import World
 from conformance.raft.cluster import Cluster
 from conformance.raft.duties import DUTIES
-from conformance.raft.situations import SITUATIONS, snapshot_under_way
+from conformance.raft.situations import SITUATIONS, snapshot_under_way, terms_ahead_of_the_longest_log
 from conformance.runs import Runs, with_settings
 from conformance.situations import MOST_TICKS, answer, propose_many, reboot, round_trip, talk, tell
 from impl.raft.messages import InstallSnapshot
@@ -214,6 +215,14 @@ def old_entries_with_a_new_commit_index(c: Cluster) -> None:
     talk(c, (1, 3), 4)
 
 
+@with_settings()
+def longest_log_has_an_old_term(c: Cluster) -> None:
+    """Only n1 can win, and only a refusal can tell it the present term."""
+    c.elect(1)
+    terms_ahead_of_the_longest_log(c, 1, 2)
+    c.recover(World(down=(3,)))
+
+
 SCENARIOS = {
     3: (
         old_snapshot,
@@ -223,6 +232,7 @@ SCENARIOS = {
         answer_of_an_earlier_term,
         longer_but_older_log,
         old_entries_with_a_new_commit_index,
+        longest_log_has_an_old_term,
         *DUTIES[3],
     ),
     5: (read_in_a_minority, acknowledgement_of_replaced_entries, *DUTIES[5]),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from conformance.raft.cluster import Cluster
 from conformance.situations import SITUATIONS as OF_LOGS
-from conformance.situations import deposed_without_notice, elect_among, reboot, replace_leader, rest, talk
+from conformance.situations import deposed_without_notice, elect_among, reboot, replace_leader, rest, round_trip, talk
 from impl.raft.messages import InstallSnapshot
 
 
@@ -120,6 +120,24 @@ def snapshot_is_not_available(c: Cluster, leader: int, other: int) -> None:
     c.begin_without_snapshot(leader)
 
 
+def terms_ahead_of_the_longest_log(c: Cluster, leader: int, other: int) -> None:
+    """The leader alone holds an entry, and restarts. Another node starts elections whose votes are lost. Then only a bare majority stays up."""
+    c.propose(leader)
+    c.work(leader)
+    for n in c.hosts:
+        reboot(c, n)
+    for _ in range(3):
+        c.isolate(other)
+        c.stand(other)
+        if c.role(other) == "pre-candidate":
+            round_trip(c, other, *rest(c, leader, other))
+        c.work(other)
+    c.isolate(other)
+    c.isolate(leader)
+    for n in rest(c, leader, other)[: (len(c.hosts) - 1) // 2]:
+        c.crash(n)
+
+
 SITUATIONS = (
     *OF_LOGS,
     cut_off_as_it_hands_over,
@@ -132,5 +150,6 @@ SITUATIONS = (
     snapshots_overtake_a_write,
     snapshot_is_not_available,
     request_from_before_a_restart,
+    terms_ahead_of_the_longest_log,
 )
 """All situations of Raft."""

@@ -170,7 +170,7 @@ def _print_divergence(out: Console, campaign: Campaign, full: bool) -> None:
 def _write_run(itf_file: Path | None, html_file: Path | None, campaign: Campaign) -> None:
     """Write the run up to the divergence as a trace and as a page, if these files were requested."""
     for file, write in ((itf_file, Recording.to_itf), (html_file, write_recording)):
-        if file is not None and campaign.failure is None:
-            click.echo(f"no divergence: {file} is not written", err=True)
+        if file is not None and (campaign.failure is None or not campaign.failure.play.moves):
+            click.echo(f"no {'divergence' if campaign.failure is None else 'recorded run'}: {file} is not written", err=True)
         elif file is not None and campaign.failure is not None:
             write_file(file, write(recording_of(campaign.failure, campaign.subject.place)))

@@ -75,7 +75,7 @@ def print_failure(out: Console, failure: Failure, *, full: bool = False) -> None
         put(out, f"A run written by hand, at {shown_place(code.co_filename, code.co_firstlineno)}: {failure.duty.__doc__}", 0)
     if full:
         _print_code(out, failure)
-    else:
+    elif failure.play.moves:
         _print_events(out, failure)
     if isinstance(error, Stuck) and error.since:  # the call that repeats this is `recover`
         put(out, "clients are served until this happens:", 2)
@@ -109,16 +109,21 @@ def _print_events(out: Console, failure: Failure) -> None:
     notable = [effect for effect in effects if effect is effects[-1] or not effect.is_minor() or (failure.minimal and effect.move[0] == "lose")]
     groups = [list(same) for _, same in groupby(notable, key=str)]
     room, shown, events = min(_MOST_EVENTS, max(_FEWEST_EVENTS, _SCREEN - _FRAME - _evidence_lines(failure.error, out.width))), list[str](), 0
-    while groups and room > 0:
+    play = failure.play
+    settings = [item for item in play.settings.items() if item[0] not in (*play.make.brisk, *play.make.needed)]
+    unusual = [f"{name}={value!r}" for name, value in (*settings, *(move[1:] for move in play.moves if move[0] == "limit"))]
+    while groups and room > bool(unusual):
         same = groups.pop()
         events += len(same)
         shown.append(f"{same[0]}{f', {len(same)} times' if len(same) > 1 else ''}")
         room -= 1 + len(shown[-1]) // (out.width - 4)
     length = len(failure.play.moves)
     whole = f"shortened from {number(failure.length)} events to {number(length)}" if length < failure.length else counted(length, "event")
-    whole += " (fewer may do)" if length < failure.length and not failure.minimal else ""
+    whole += " (fewer may do)" if failure.duty is None and not failure.minimal else ""
     part = f", of which {number(events)} {'is' if events == 1 else 'are'} shown" if events < length else ""
     put(out, f"The run, {whole}{part}:", 0, style="bold")
+    if unusual:
+        put(out, f"with {', '.join(unusual)}", 2)
     if groups:
         put(out, "...", 2)
     for line in reversed(shown):

@@ -153,4 +153,6 @@ MULTI_PAXOS = (
         "node.Node.read",
         lambda _, node, context: node._reads.begin(context, node.commit_index, node._out),
     ),
+    Replacement("a reader waits only for the slot of the last reply", "node.Node._voted_up_to", setting("_awaited", lambda _, m: m.last_slot)),
+    Replacement("a leader with the id 0 counts as no leader", "node.Node.propose_batch", seeing("leader", lambda node, _: node.leader or None)),
 )

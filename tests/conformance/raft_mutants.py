@@ -37,6 +37,13 @@ def _answers_if(trusts):
     return lambda begin, node, *read: reads._answer(node, *read, max(node.commit_index, node.term_start)) if trusts(node) else begin(node, *read)
 
 
+def _shares_a_round(begin, node, requester, context):
+    if requester != node.id and node.reads and node.reads[-1][2] == requester:
+        node.reads.append((node.read_round, max(node.commit_index, node.term_start), requester, context))
+    else:
+        begin(node, requester, context)
+
+
 def _waits_for_a_report(send_snapshot, node, p):
     send_snapshot(node, p)
     last = node.log.first_index() - 1
@@ -286,5 +293,7 @@ BEYOND_TRACES = (
     Replacement("max_batch_bytes is ignored", "log._beginning", lambda _, entries, most: entries),
     Replacement("max_uncommitted_bytes is ignored", "state.State.append", keeping("uncommitted_bytes")),
     Replacement("max_inflight is ignored", "replication._stream", lambda f, node, p: f(node, p) or p.inflight.clear()),
+    Replacement("the reads of one follower share a round", "reads._begin", _shares_a_round),
+    Replacement("a vote request of an earlier term gets no reply", "election.handle_request_vote", lambda f, node, m: m.term < node.current_term or f(node, m)),
 )
 """Mistakes in reads, progress and limits."""

@@ -10,7 +10,7 @@ import pytest
 from conformance import multi_paxos, paxos, raft
 from conformance.campaign import IMPLEMENTATIONS
 from conformance.chaos import Chaos
-from conformance.progress import Stuck, World, draw_world
+from conformance.progress import Clients, Stuck, World, draw_world
 from conformance.shorten import shorten
 from conformance.violation import Failure
 from impl.multi_paxos import Node
@@ -203,7 +203,7 @@ def test_the_report_names_what_happened_since_clients_were_served(monkeypatch):
     report = text(Failure(caught.value, c.play(), 1))
     assert "clients are served until this happens:\n    n3 crashes\n    n1 is asked to hand over to n3\n" in report
     assert "n1 leads term 1, hands over to n3: log up to 2, committed 2, applied 2" in report
-    assert "sees n3: replicate, match_index 2, next_index 3, 0 of at most 256 messages unanswered" in report
+    assert "sees n3: replicate, match_index 2, next_index 3, 0 of 256 in flight" in report
 
 
 @pytest.mark.parametrize("protocol", [raft, multi_paxos, paxos])
@@ -211,3 +211,13 @@ def test_the_report_names_what_happened_since_clients_were_served(monkeypatch):
 def test_no_progress_is_demanded_without_a_quorum(protocol, nodes: int, world: World) -> None:
     """Else a run that is shortened to fewer nodes fails for this reason, and hides the real one."""
     protocol.Cluster(nodes=nodes, seed=4).recover(world)
+
+
+def test_a_node_may_lag_behind_but_not_apply_other_commands() -> None:
+    c = raft.Cluster(2)
+    c.hosts[1].machine.commands += [b"a", b"a"]
+    c.hosts[2].machine.commands += [b"a"]
+    Clients(c)._compare()
+    c.hosts[2].machine.commands += [b"b"]
+    with pytest.raises(Stuck, match="from number 2 on"):
+        Clients(c)._compare()
