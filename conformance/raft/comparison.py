@@ -1,8 +1,7 @@
 """Compares the state of a Raft cluster with the state of the spec, after each event, where either can have changed.
 
-An event at a node changes only this node and the messages.
-So does a step of the spec (`tests/model_check/behaviour/test_effects.py` checks
-it). So it is enough to compare this node, in its log the positions that were written, and the messages that are new on either side.
+An event at a node changes only this node and the messages. So does a step of the spec (`tests/model_check/behaviour/test_effects.py` checks it).
+So it is enough to compare this node, in its log the positions that were written, and the messages that are new on either side.
 """
 
 from __future__ import annotations
