@@ -4,7 +4,7 @@
 - `checker.py`: what is demanded besides the spec: the order in which commands are applied, reads, and what nodes report as chosen.
 
 The steps of the spec for an event are those of Paxos, for each slot: `conformance/paxos/acceptors.py`.
-- `cluster.py` and `scenarios.py`: the runs.
+`cluster.py` and `scenarios.py` make the runs.
 """
 
 from conformance.multi_paxos.cluster import Cluster

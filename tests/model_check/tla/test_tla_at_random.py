@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).parent / "explore" / "native"))
-sys.path.insert(0, str(Path(__file__).parent / "bounded"))
+sys.path.insert(0, str(Path(__file__).parents[1] / "explore" / "native"))
+sys.path.insert(0, str(Path(__file__).parents[1] / "bounded"))
 from agreement import UNDEFINED, steps
 from random_counting import Counting
 from random_history import pairs

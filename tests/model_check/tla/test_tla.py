@@ -161,7 +161,7 @@ def test_tlc_itself(entry):
 
 def test_the_guide_shows_what_is_exported():
     """Two actions, with their words and the order of their statements."""
-    guide = (Path(__file__).parents[2] / "docs" / "for-tla-users.md").read_text(encoding="utf-8")
+    guide = (Path(__file__).parents[3] / "docs" / "for-tla-users.md").read_text(encoding="utf-8")
     simple, sequential = re.findall(r"```tla\n(.*?)```", guide, re.DOTALL)
     assert f"\n{simple}\n" in export(Paxos())[0]
     assert f"\n{sequential}\n" in export(Raft())[0]
