@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import traceback
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import astuple
@@ -25,20 +25,6 @@ _FULL = 20
 """A link with more messages than this loses some."""
 _LIMITS = (1, 2, 3)
 """What a limit in the code may become."""
-_EVENTS: dict[str, Callable[..., events.Event]] = {
-    "tick": events.Tick,
-    "receive": events.Deliver,
-    "propose": events.Propose,
-    "read": events.Read,
-    "begin_write": events.BeginWrite,
-    "finish_write": events.FinishWrite,
-    "crash": events.Crash,
-    "restart": events.Restart,
-    "transfer": events.Transfer,
-    "compact": events.Compact,
-    "report_snapshot": events.ReportSnapshot,
-}
-"""The event for each method of a host."""
 
 Situation: TypeAlias = Callable[[Any, int, int], None]
 """Events that belong together and rarely follow each other by chance. Its arguments: the cluster, its leader, another node."""
@@ -154,40 +140,30 @@ class Recorder:
         except Exception as error:
             for frame, _ in traceback.walk_tb(error.__traceback__):
                 code = frame.f_code
-                if isinstance(host := frame.f_locals.get("self"), Host) and code.co_name in _EVENTS:
+                kind = getattr(events, code.co_name.replace("receive", "deliver").title().replace("_", ""), None)  # begin_write causes BeginWrite
+                if isinstance(host := frame.f_locals.get("self"), Host) and kind is not None:
                     arguments = [[]] if code.co_name.endswith("_write") else [frame.f_locals[name] for name in code.co_varnames[1 : code.co_argcount]]
-                    self._events.append(_EVENTS[code.co_name](host.id, *arguments))
+                    self._events.append(kind(host.id, *arguments))
                     break
             raise
 
     def moves(self) -> list[Move]:
-        """The calls. A message that never arrives is lost as soon as it is sent. So the next message is mostly the first of its link."""
-        arrivals = Counter(id(e.message) for e in self._events if isinstance(e, events.Deliver))
-        links: dict[tuple[int, int], list[Any]] = {}
-        moves: list[Move] = []
+        """The calls. A message that never arrives stays on its link."""
+        last = {id(event.message): event for event in self._events if isinstance(event, events.Deliver)}
+        links, moves = defaultdict[tuple[int, int], list[int]](list), list[Move]()
         for event in self._events:
+            for m in getattr(event, "messages", ()):
+                links[m.sender, m.receiver].append(id(m))
             if isinstance(event, events.Deliver):
-                moves.append(self._delivery(event, links, arrivals))
-                continue
-            moves.append(_call(event))
-            for m in event.messages if isinstance(event, (events.BeginWrite, events.FinishWrite)) else ():
-                waiting = links.setdefault((m.sender, m.receiver), [])
-                if arrivals[id(m)]:
-                    waiting.append(m)
-                else:
-                    moves.append(("lose", m.sender, m.receiver, len(waiting)))
+                m = event.message
+                waiting, again = links[m.sender, m.receiver], last[id(m)] is not event
+                moves.append(("deliver", m.sender, m.receiver, waiting.index(id(m)), again))
+                waiting.remove(id(m))
+                if again:
+                    waiting.append(id(m))
+            else:
+                moves.append(_call(event))
         return moves
-
-    def _delivery(self, event: events.Deliver, links: dict[tuple[int, int], list[Any]], arrivals: Counter[int]) -> Move:
-        m = event.message
-        waiting = links[m.sender, m.receiver]
-        position = next(i for i, other in enumerate(waiting) if other is m)
-        arrivals[id(m)] -= 1
-        del waiting[position]
-        if arrivals[id(m)]:
-            waiting.append(m)
-            return ("deliver", m.sender, event.host, position, True)
-        return ("deliver", m.sender, event.host, position) if position else ("deliver", m.sender, event.host)
 
 
 def _call(event: events.Event) -> Move:

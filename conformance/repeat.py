@@ -62,7 +62,7 @@ class Repetition:
             for number, move in enumerate(moves):
                 name, n, *rest = move
                 if name in ("deliver", "lose"):
-                    move = (name, n, rest[0], self._waiting(n, rest[0])[rest[1] if rest[1:] else 0], len(rest) > 2)
+                    move = (name, n, rest[0], self._waiting(n, rest[0])[rest[1] if rest[1:] else 0], any(rest[2:]))
                 self._begin(Step(number, move))
                 timers = {"resend": self._output, "expire": self._standing} if name == "tick" else {}
                 before = {timer: effect(n) for timer, effect in timers.items()}

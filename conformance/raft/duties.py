@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from unittest.mock import patch
+
 from conformance.duties import DUTIES as OF_LOGS
 from conformance.duties import LONG, commands_in, demand, demand_backpressure, settled
 from conformance.progress import leadership
 from conformance.raft.cluster import Cluster
 from conformance.runs import with_settings
 from conformance.situations import pass_time, rest, round_trip, talk
+from impl.raft import MemoryStorage, Raft, Snapshot
 from model_check.traces.raft_rules import NAMED
 from spec.raft import Node
 
@@ -118,8 +121,33 @@ def silent_followers(c: Cluster) -> None:
         demand(c, sent <= 2, f"n{leader} has sent n{follower} {sent} unanswered batches; max_inflight is 2", "A leader waits while its window is full.")
 
 
+@with_settings(heartbeat_ticks=2, max_inflight=1)
+def losses_under_load(c: Cluster) -> None:
+    """A command arrives before each tick. The first AppendEntries are lost, and no others."""
+    leader, *_ = settled(c)
+    before = leadership(c)
+    c.propose(leader, b"first")
+    c.work(leader)
+    c.isolate(leader)
+    for _ in range(LONG // 2):
+        c.propose(leader)
+        pass_time(c, rest(c), 1)
+    served = leadership(c) == before and b"first" in c.hosts[leader].machine.commands
+    demand(c, served, f"n{leader} did not repair the loss while it was busy", "A leader sends heartbeats and repeats lost entries, also under load.")
+
+
+@with_settings()
+def snapshot_ahead_of_compaction(c: Cluster) -> None:
+    """A node starts from a storage that still holds the entries which its snapshot covers."""
+    host = c.hosts[settled(c)[0]]
+    storage, index = host.disk.storage, host.applied_index
+    with patch.object(MemoryStorage, "snapshot", lambda _: Snapshot(index, storage.term(index), b"")):
+        found = Raft(host.config, storage, lambda _: 0).commit_index
+    demand(c, found == index, f"n{host.id} starts with commit_index {found}, but its snapshot ends at {index}", "Each entry is applied once (duty 3).")
+
+
 DUTIES = {
     3: (own_copy_is_not_written, leader_without_a_majority, follower_without_a_leader, transfer_to_a_node_that_is_behind, silent_followers, *OF_LOGS),
-    5: (old_acknowledgement, refusal_after_an_acknowledgement, leader_without_a_majority),
+    5: (old_acknowledgement, refusal_after_an_acknowledgement, leader_without_a_majority, losses_under_load, snapshot_ahead_of_compaction),
 }
 """The runs, by the number of nodes."""

@@ -295,5 +295,11 @@ BEYOND_TRACES = (
     Replacement("max_inflight is ignored", "replication._stream", lambda f, node, p: f(node, p) or p.inflight.clear()),
     Replacement("the reads of one follower share a round", "reads._begin", _shares_a_round),
     Replacement("a vote request of an earlier term gets no reply", "election.handle_request_vote", lambda f, node, m: m.term < node.current_term or f(node, m)),
+    Replacement("each command postpones the heartbeat", "state.State.append", setting("heartbeat_elapsed", lambda *_: 0)),
+    Replacement(
+        "a restart takes the start of the log for the end of the snapshot",
+        "state.State.__init__",
+        setting("commit_index", lambda _node, _config, storage, *_: storage.first_index() - 1),
+    ),
 )
 """Mistakes in reads, progress and limits."""
