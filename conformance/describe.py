@@ -15,7 +15,7 @@ from model_check.behaviour.wording import abridged, listed
 
 _MOST_NAMED = 4
 _ADDRESS = ("sender", "receiver")
-_SHORT = ("term", "ballot", "entries", "leader_commit", "snapshot", "success", "vote_granted", "pre_vote", "read_round", "first_slot", "commit_index")
+_SHORT = ("term", "ballot", "entries", "leader_commit", "snapshot", "success", "vote_granted", "pre_vote", "read_round", "first_slot", "last_slot", "value", "commit_index")
 """The fields of a short description, where they have a value."""
 
 
@@ -56,7 +56,7 @@ def describe_message(m: Any, *, short: bool = False) -> str:
     """A message with its sender and its fields; `short` keeps the few that tell most."""
     shown = [f.name for f in fields(m) if f.name not in _ADDRESS]
     if short:
-        shown = [name for name in shown if name in _SHORT and (getattr(m, name) or name in ("success", "vote_granted"))]
+        shown = [name for name in shown if name in _SHORT and (getattr(m, name) or name in ("success", "vote_granted", "value"))]
     values = ", ".join(f"{name}={_value(getattr(m, name))}" for name in shown)
     return f"{type(m).__name__}({values}) from n{m.sender}"
 

@@ -129,14 +129,15 @@ def commands_in(message: Any) -> Sequence[bytes]:
     return getattr(getattr(message, "entries", message), "commands", ())
 
 
-def demand_backpressure(c: Any, setting: str) -> None:
-    """The leader hears from nobody. A setting leaves room for four commands."""
+def demand_backpressure(c: Any, setting: str) -> int:
+    """The leader hears from nobody. A setting leaves room for four commands. Returns the leader."""
     leader, *_ = settled(c)
     accepted = 0
     for _ in range(6):
         accepted += c.propose(leader)
         c.work(leader)
     demand(c, accepted == 4, f"n{leader} accepted {accepted} uncommitted commands; {setting} has room for 4", "A leader accepts commands up to its limit.")
+    return leader
 
 
 DUTIES = (leader_stays, batches_keep_their_order, messages_are_limited, no_work_is_hidden, read_outlives_a_former_leader, any_ids)

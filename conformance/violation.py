@@ -37,8 +37,7 @@ class Difference:
             return f"the implementation sent {_shown(self.implementation)}; the spec does not send it here"
         if self.implementation == NOT_SENT:
             return f"the implementation did not send {_shown(self.spec)}; the spec sends it here"
-        verb = "has" if isinstance(self.implementation, str) else "is"
-        verb = f"on disk {verb}" if self.variable in ("max_bal", "max_vote") else verb
+        verb = "has" if isinstance(self.implementation, str) else "on disk is" if self.variable in ("max_bal", "max_vote", "log") else "is"
         found, wanted = (
             words.get(f"ballot={value}", show(value)) if isinstance(value, Ballot) else _shown(value) for value in (self.implementation, self.spec)
         )

@@ -9,7 +9,7 @@ from conformance.duties import LONG, commands_in, demand, demand_backpressure, s
 from conformance.progress import leadership
 from conformance.raft.cluster import Cluster
 from conformance.runs import with_settings
-from conformance.situations import pass_time, rest, round_trip, talk
+from conformance.situations import pass_time, rest, round_trip, talk, tell
 from impl.raft import MemoryStorage, Raft, Snapshot
 from model_check.traces.raft_rules import NAMED
 from spec.raft import Node
@@ -114,11 +114,17 @@ def transfer_to_a_node_that_is_behind(c: Cluster) -> None:
 
 @with_settings(max_uncommitted_bytes=40, max_inflight=2)
 def silent_followers(c: Cluster) -> None:
-    """The leader limits what it accepts, and what it sends."""
-    demand_backpressure(c, "max_uncommitted_bytes")
-    for (leader, follower), waiting in c.links.items():
-        sent = len({tuple(commands) for m in waiting if (commands := commands_in(m))})
-        demand(c, sent <= 2, f"n{leader} has sent n{follower} {sent} unanswered batches; max_inflight is 2", "A leader waits while its window is full.")
+    """The leader limits what it accepts, and what it sends. Acknowledgements are lost; after later ones, it has as much room as before."""
+    sent = []
+    for _ in range(2):
+        n = demand_backpressure(c, "max_uncommitted_bytes")
+        sent.append(max(len({tuple(commands) for m in waiting if (commands := commands_in(m))}) for waiting in c.links.values()))
+        demand(c, sent[-1] <= 2, f"n{n} has sent a follower {sent[-1]} unanswered batches; max_inflight is 2", "A leader waits while its window is full.")
+        for follower in rest(c, n):
+            tell(c, n, follower)
+        c.isolate(n)
+        pass_time(c, rest(c), 4)
+    demand(c, sent[0] <= sent[1], f"n{n}'s window has shrunk from {sent[0]} batches to {sent[1]}", "An acknowledgement frees all batches that it covers.")
 
 
 @with_settings(heartbeat_ticks=2, max_inflight=1)

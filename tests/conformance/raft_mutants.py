@@ -37,6 +37,12 @@ def _answers_if(trusts):
     return lambda begin, node, *read: reads._answer(node, *read, max(node.commit_index, node.term_start)) if trusts(node) else begin(node, *read)
 
 
+def _frees_one_batch(acknowledge, p, index):
+    before, news = p.inflight[:], acknowledge(p, index)
+    p.inflight[:] = before[1:] if news else before
+    return news
+
+
 def _shares_a_round(begin, node, requester, context):
     if requester != node.id and node.reads and node.reads[-1][2] == requester:
         node.reads.append((node.read_round, max(node.commit_index, node.term_start), requester, context))
@@ -301,5 +307,6 @@ BEYOND_TRACES = (
         "state.State.__init__",
         setting("commit_index", lambda _node, _config, storage, *_: storage.first_index() - 1),
     ),
+    Replacement("an acknowledgement frees only one batch of the window", "progress.Progress.acknowledge", _frees_one_batch),
 )
 """Mistakes in reads, progress and limits."""
