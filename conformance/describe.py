@@ -15,7 +15,8 @@ from model_check.behaviour.wording import abridged, listed
 
 _MOST_NAMED = 4
 _ADDRESS = ("sender", "receiver")
-_SHORT = ("term", "ballot", "entries", "leader_commit", "snapshot", "success", "vote_granted", "pre_vote", "read_round", "first_slot", "last_slot", "value", "commit_index")
+_OF_PAXOS = ("ballot", "first_slot", "last_slot", "value", "commit_index")
+_SHORT = ("term", "entries", "leader_commit", "snapshot", "success", "vote_granted", "pre_vote", "read_round", *_OF_PAXOS)
 """The fields of a short description, where they have a value."""
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
+from itertools import product
 from pathlib import Path
 
 import z3
@@ -36,10 +37,10 @@ class Opinion:
     strategy: str
 
 
-def script(prover: Prover, query: Query, support: Support) -> str:
-    """One path's query as an SMT-LIB script. It must be unsatisfiable."""
+def script(prover: Prover, query: Query, support: Support, order: int = 1) -> str:
+    """One path's query as an SMT-LIB script. It must be unsatisfiable. `order=-1` reverses the formulas, which decides some hard queries."""
     solver = z3.Solver()
-    solver.add(*prover.formulas(query, support))
+    solver.add(*prover.formulas(query, support)[::order])
     return f"(set-logic ALL)\n{solver.to_smt2()}"
 
 
@@ -67,9 +68,9 @@ def opinions(protocol: type[Protocol], seconds: float = SECONDS) -> Iterator[Opi
     prover, known = Prover(protocol, frozenset(), Limits()), supports(protocol)
     for obligation in prover.encoding.obligations:
         for path, query in enumerate(prover.encoding.queries(obligation)):
-            text, began = script(prover, query, known[obligation][path]), time.perf_counter()
-            for options in STRATEGIES:
-                answer = ask(text, options, seconds)
+            began = time.perf_counter()
+            for options, order in product(STRATEGIES, (1, -1)):
+                answer = ask(script(prover, query, known[obligation][path], order), options, seconds)
                 if answer != "unknown":
                     break
             yield Opinion(obligation, path, answer, time.perf_counter() - began, " ".join(options) or "default")
@@ -83,7 +84,7 @@ def table(found: dict[str, list[Opinion]]) -> str:
         "# A second solver confirms the proofs",
         "",
         f"cvc5 {cvc5.__version__} checked every query of every proof, with the lemmas that the ledger names. It had {SECONDS:g} s for each of "
-        f"{len(STRATEGIES)} strategies.",
+        f"{len(STRATEGIES)} strategies and two orders of the formulas.",
         "*Confirmed* means that cvc5, too, shows that no counterexample exists. Where it did not decide, the proof rests on Z3 alone.",
         "",
         "Written by `python -m proofs.second_solver`.",
