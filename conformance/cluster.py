@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Any, ClassVar, TypeAlias
+from unittest.mock import patch
 
 from conformance.describe import comment_on_event, describe_event, describe_message
 from conformance.limits import limits_restored, set_limit
-from conformance.progress import PATIENCE, Stuck, World, demand_progress, draw_world, hurried, is_hurried
+from conformance.progress import PATIENCE, Stuck, World, demand_progress, draw_world
 from conformance.situations import talk
 from impl.simulation import cluster as simulation
 from impl.simulation import events
@@ -48,10 +49,11 @@ class Cluster:
     """The settings with which a run needs few events."""
     weights: ClassVar[Mapping[str, float]] = {"message": 50, "write": 27, "tick": 7, "propose": 8, "crash": 1.5, "partition": 0.7}
     """How often each kind of event happens in a random run: methods of Chaos, or of this class with a node as their argument."""
+    hurried: ClassVar[bool] = False
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         self.hosts: Mapping[int, Any] = self._make_hosts(nodes, seed, settings)
-        self.checker: Any = _ignore if is_hurried() else self.checker_class(self.hosts)
+        self.checker: Any = _ignore if self.hurried else self.checker_class(self.hosts)
         self._seed, self._settings = seed, settings
         self.links: dict[tuple[int, int], list[Any]] = {(a, b): [] for a in self.hosts for b in self.hosts}
         self.moves: list[Move] = []
@@ -66,7 +68,7 @@ class Cluster:
         """The number of commands and reads so far."""
         self.refusal: Exception | None = None
         """Why a node refused the last request that was refused."""
-        self.patience = PATIENCE // 5 if is_hurried() else PATIENCE
+        self.patience = PATIENCE // 5 if self.hurried else PATIENCE
         """A cluster is stuck if a client of `recover` waits for more ticks than this."""
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Any]:
@@ -262,6 +264,11 @@ class Cluster:
         self.moves.append(move)
 
 
+def hurried() -> AbstractContextManager[object]:
+    """New clusters have no checker, and their clients a fifth of the patience. So runs of stuck clusters are shortened quickly."""
+    return patch.object(Cluster, "hurried", True)
+
+
 @dataclass
 class Play:
     """A run that can be repeated.
@@ -294,13 +301,13 @@ class Play:
             return error, cluster.moves
         return None, cluster.moves
 
-    @hurried()
     def decisive(self) -> int | None:
         """Of a stuck cluster: the position of the event after which it could not recover any more. None if a new cluster is stuck, too."""
         *before, recover = self.moves
 
         def recovers(count: int) -> bool:
-            return not isinstance(replace(self, moves=[*before[:count], recover]).replay()[0], Stuck)
+            with hurried():
+                return not isinstance(replace(self, moves=[*before[:count], recover]).replay()[0], Stuck)
 
         # Go back in growing steps to a moment at which the cluster recovers, then search between.
         stuck, step = len(before), 1

@@ -14,7 +14,8 @@ from itertools import product
 from typing import Any
 from unittest.mock import patch
 
-from conformance.progress import Stuck, World, hurried, leadership
+from conformance.cluster import hurried
+from conformance.progress import Stuck, World, leadership
 from conformance.runs import with_settings
 from conformance.situations import elect_among, pass_time, rest, round_trip, settle, talk
 from conformance.violation import BrokenDuty

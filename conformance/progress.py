@@ -25,9 +25,7 @@ Single-Decree Paxos has no leader. There, each node that is asked learns the cho
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
-from contextvars import ContextVar
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, fields, replace
 from functools import partial
 from random import Random
@@ -54,24 +52,6 @@ _AGAIN = 30
 """A node that is not the leader may pass a request to a former leader. Its client asks again after this many ticks."""
 _TOGETHER = 5
 """The number of commands that arrive at once."""
-
-
-_hurried = ContextVar("hurried", default=False)
-
-
-@contextmanager
-def hurried() -> Iterator[None]:
-    """New clusters have no checker, and their clients a fifth of the patience. So runs of stuck clusters are shortened quickly."""
-    before = _hurried.set(True)
-    try:
-        yield
-    finally:
-        _hurried.reset(before)
-
-
-def is_hurried() -> bool:
-    """Whether this happens within `hurried`."""
-    return _hurried.get()
 
 
 class Stuck(Exception):

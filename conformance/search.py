@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from itertools import islice, product
 from typing import Any, ClassVar, TypeAlias
+from unittest.mock import patch
 
 from model_check.behaviour.refusal import Refusal
 from model_check.behaviour.run import Run
@@ -39,14 +40,9 @@ class CloseStep:
     changes: tuple[str, ...] = ()
 
 
-@contextmanager
-def brief_searches() -> Iterator[None]:
+def brief_searches() -> AbstractContextManager[object]:
     """Search less for other steps than the hinted ones, and describe no violation. A correct run may then be refused, so what is found needs a second look."""
-    StepSearch.budget = _BRIEF
-    try:
-        yield
-    finally:
-        StepSearch.budget = BUDGET
+    return patch.object(StepSearch, "budget", _BRIEF)
 
 
 class StepSearch:

@@ -17,9 +17,9 @@ from random import Random
 from typing import Any, NamedTuple
 
 from conformance.chaos import Chaos
-from conformance.cluster import Cluster, Move, Play
+from conformance.cluster import Cluster, Move, Play, hurried
 from conformance.limits import limits_restored
-from conformance.progress import Stuck, hurried
+from conformance.progress import Stuck
 from conformance.quorums import Weighted
 from conformance.repeat import WRITES, Repetition, Step, renamed
 from conformance.runs import Runs

@@ -11,6 +11,7 @@ from conformance.raft.cluster import Cluster
 from conformance.runs import with_settings
 from conformance.situations import pass_time, rest, round_trip, talk, tell
 from impl.raft import MemoryStorage, Raft, Snapshot
+from impl.raft.messages import InstallSnapshot
 from model_check.traces.raft_rules import NAMED
 from spec.raft import Node
 
@@ -112,6 +113,21 @@ def transfer_to_a_node_that_is_behind(c: Cluster) -> None:
     demand(c, c.role(other) == "leader", f"all messages arrived, but n{other} did not take over from n{leader} within an election timeout", rule)
 
 
+@with_settings()
+def slow_transfer(c: Cluster) -> None:
+    """The successor's snapshot is on its way for a long time."""
+    leader, *followers, other = settled(c)
+    c.propose(leader)
+    pass_time(c, [leader, *followers], 2)
+    c.compact(leader)
+    c.cut(leader, other)
+    c.transfer(leader, other)
+    for _ in range(LONG // 2):
+        c.tick(leader)
+        talk(c, rest(c), waiting=[InstallSnapshot])
+    demand(c, c.propose(leader), f"n{leader} still refuses commands", "A leader gives up a transfer after an election timeout (dissertation, section 3.10).")
+
+
 @with_settings(max_uncommitted_bytes=40, max_inflight=2)
 def silent_followers(c: Cluster) -> None:
     """The leader limits what it accepts, and what it sends. Acknowledgements are lost; after later ones, it has as much room as before."""
@@ -154,6 +170,6 @@ def snapshot_ahead_of_compaction(c: Cluster) -> None:
 
 DUTIES = {
     3: (own_copy_is_not_written, leader_without_a_majority, follower_without_a_leader, transfer_to_a_node_that_is_behind, silent_followers, *OF_LOGS),
-    5: (old_acknowledgement, refusal_after_an_acknowledgement, leader_without_a_majority, losses_under_load, snapshot_ahead_of_compaction),
+    5: (old_acknowledgement, refusal_after_an_acknowledgement, leader_without_a_majority, losses_under_load, snapshot_ahead_of_compaction, slow_transfer),
 }
 """The runs, by the number of nodes."""

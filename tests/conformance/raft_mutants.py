@@ -308,5 +308,10 @@ BEYOND_TRACES = (
         setting("commit_index", lambda _node, _config, storage, *_: storage.first_index() - 1),
     ),
     Replacement("an acknowledgement frees only one batch of the window", "progress.Progress.acknowledge", _frees_one_batch),
+    Replacement(
+        "a transfer does not time out while a snapshot is on its way",
+        "transfer.transfer_tick",
+        lambda f, node: any(p.flow.name == "SNAPSHOT" for p in node.followers) or f(node),
+    ),
 )
 """Mistakes in reads, progress and limits."""
