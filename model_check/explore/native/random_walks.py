@@ -62,7 +62,7 @@ class _Walks(Engine):
 
     def run(self) -> Walked:
         """Run all walks, up to the first violation, an interruption, or the memory limit."""
-        self.began = self.told = time.perf_counter()
+        self.began = self.reported_at = time.perf_counter()
         with ending_in_order(self.met):
             while not self._finished():
                 began = time.perf_counter()
@@ -104,8 +104,8 @@ class _Walks(Engine):
         held = memory.held()
         memory.end_above(self.memory_limit, held + self.table.growth_for(1))
         now = time.perf_counter()
-        if self.task.progress and now - self.told > PROGRESS_SECONDS:
-            self.told = now
+        if self.task.progress and now - self.reported_at > PROGRESS_SECONDS:
+            self.reported_at = now
             walks, known, steps = (int(self.tally[i]) for i in (walk_kernel.WALKS, walk_kernel.KNOWN, walk_kernel.STEPS))
             busiest = self.actions[int(np.argmax(self.new))]
             self.task.progress(Progress(walks, known, steps, now - self.began, held, 0, busiest))
