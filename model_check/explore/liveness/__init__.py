@@ -26,7 +26,7 @@ behaviour that only the scope ends is not fair, hence no counterexample. The rep
 
 **Cost.** The native search for safety also keeps the graph. For `proposers` with 5 acceptors and 3 proposers (937,876 states, 9,229,677 steps),
 safety takes 0.5 s of processor time, and 1.2 s with two temporal properties; on an empty cache, 1.1 s and 2.3 s. Each further property, and each choice
-of its parameters, is one more search for loops: `lamport_mutex.py` with 3 nodes takes 3.1 times as long as its safety.
+of its parameters, is one more search for loops: `lamport_mutex.py` with 3 nodes takes 2.7 to 3.2 times as long as its safety.
 
 **What is given up.** Symmetry and partial-order reduction would merge or drop loops, and a depth limit or a constraint would cut them. With one of
 these, liveness is not checked, and the report says so.
