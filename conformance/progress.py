@@ -106,7 +106,7 @@ class World:
         return listed(found)
 
     def renamed(self, names: Mapping[int, int | None]) -> World:
-        """The world with other names of nodes. Faults of a node that is None are gone."""
+        """The world with other names of nodes. The name None removes a node and its faults."""
 
         def pair(link: tuple[int, int] | None) -> tuple[int, int] | None:
             a, b = (None, None) if link is None else (names[link[0]], names[link[1]])

@@ -162,7 +162,7 @@ class Repetition:
 
 
 def renamed(steps: list[Step], names: dict[int, int | None]) -> list[Step]:
-    """The steps with other names of nodes, and without those of a node that is None."""
+    """The steps with other names of nodes. The name None removes a node and its steps."""
     found = []
     for number, (name, *arguments) in steps:
         if name == "recover":

@@ -70,7 +70,7 @@ class Lock(Protocol):
 def shown(trace: Trace, width: int = 80) -> list[str]:
     out = Console(file=io.StringIO(), width=width, highlight=False, markup=False, emoji=False)
     print_trace(out, trace)
-    return out.file.getvalue().splitlines()  # type: ignore[attr-defined]
+    return out.file.getvalue().splitlines()  # type: ignore[attr-defined]  # a StringIO
 
 
 def test_raft_reads_like_the_paper() -> None:
@@ -148,7 +148,7 @@ def test_equal_commands_of_two_terms_are_told_apart() -> None:
     values = (("self.log[n][i]", "Entry(term=1, value=v1)"), ("self.committed[i]", "Entry(term=2, value=v1)"))
     out = Console(file=io.StringIO(), width=80)
     print_explanation(out, Explanation("log_matching", "", "raft.py:1", "self.log[n][i] == self.committed[i]", "raft.py:2", (), values))
-    assert "  Not the same Entry: term differs. In this small scope, both have value=v1.\n" in out.file.getvalue()  # type: ignore[attr-defined]
+    assert "  Not the same Entry: term differs. In this small scope, both have value=v1.\n" in out.file.getvalue()  # type: ignore[attr-defined]  # a StringIO
 
 
 def test_a_message_leads_back_to_the_step_that_sent_it() -> None:

@@ -200,7 +200,7 @@ def test_without_a_header_the_one_to_copy_comes_first(first: str, tmp_path: Path
 
 def test_null_is_an_empty_list_or_an_optional_field_left_out(tmp_path: Path) -> None:
     """Go writes a nil slice and a nil pointer so."""
-    heartbeat = call("b", None)  # type: ignore[arg-type]
+    heartbeat = call("b", None)  # type: ignore[arg-type]  # null on purpose
     path = tmp_path / "t.ndjson"
     path.write_text(
         lines(HEADER, *ELECTION, step("a", **LEADS, entries=None) | {"snapshot_index": None}, send(heartbeat), receive(call("b", []), **VOTED_FOR_A))

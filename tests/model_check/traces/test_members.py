@@ -20,7 +20,7 @@ BEGIN = [start("d"), start("e"), *REPLICATION]
 
 def change(voters: str, old_voters: str = "") -> Line:
     """A configuration entry of term 1."""
-    return [1, {"voters": list(voters)} | ({"old_voters": list(old_voters)} if old_voters else {})]  # type: ignore[return-value]
+    return [1, {"voters": list(voters)} | ({"old_voters": list(old_voters)} if old_voters else {})]  # type: ignore[return-value]  # plain JSON
 
 
 def appended(entry: Line, **state: int) -> Line:
