@@ -183,3 +183,17 @@ def test_a_configuration_that_is_none(header: Line, entry: Line, message: str, t
     with pytest.raises(InputError) as error:
         checked([FIVE | header, start("a", entries=[entry])], tmp_path)
     assert str(error.value).endswith(f"trace.ndjson:{message}")
+
+
+CASES = Path(__file__).parent / "cases"
+
+
+def test_a_leader_may_lose_an_entry_that_the_others_committed_without_it():
+    """b and c are a majority at the commit. That d is added before a's crash changes nothing."""
+    assert check_trace(CASES / "commit_without_leader.ndjson").verdict == "valid"
+
+
+def test_a_leader_must_not_lose_a_copy_that_it_counted_before_it_removed_itself():
+    mismatch = check_trace(CASES / "counted_then_removed.ndjson").invalid_line
+    assert mismatch.line == 36
+    assert "it counted itself when it committed entry 1" in mismatch.reason.why
