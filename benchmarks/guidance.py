@@ -11,10 +11,10 @@ from statistics import mean
 
 from benchmarks.page import ROOT, Row, machine, publish, table, today
 from conformance.campaign import IMPLEMENTATIONS
-from conformance.chaos import Chaos
-from conformance.runs import Runs
-from conformance.schedules import Guide, Schedule
-from conformance.violation import RefinementViolation
+from conformance.judging.violation import RefinementViolation
+from conformance.making.chaos import Chaos
+from conformance.making.runs import Runs
+from conformance.making.schedules import Guide, Schedule
 from impl.raft import MessageError
 
 WAYS = ("single events", "actions", "guided actions")
@@ -35,10 +35,10 @@ PAGE = """\
 
 {answer}
 
-The tables compare three ways to make runs with {nodes} nodes, in the same processor time. None uses the scenarios or situations that were written by hand.
+The tables compare three ways to make runs with {nodes} nodes, in the same processor time. None uses the scripted scenarios or situations.
 
-- *single events*: plain chance. Each run has 1,000 random ticks, deliveries, writes and crashes (`conformance/chaos.py`).
-- *actions*: each run has 40 random actions, such as an election that reaches some nodes (`conformance/schedules.py`).
+- *single events*: plain chance. Each run has 1,000 random ticks, deliveries, writes and crashes (`conformance/making/chaos.py`).
+- *actions*: each run has 40 random actions, such as an election that reaches some nodes (`conformance/making/schedules.py`).
 - *guided actions*: most runs repeat the shortest known way to a rare abstract state of the spec, and then take 20 random actions.
 
 `ionian refine impl` makes all three for Raft and Multi-Paxos. For Single-Decree Paxos it makes only single events, which do best there.

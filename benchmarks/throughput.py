@@ -15,8 +15,8 @@ from pathlib import Path
 
 from benchmarks.page import timed
 from conformance.campaign import IMPLEMENTATIONS
+from conformance.making.outcome import Outcome
 from conformance.raft.cluster import Cluster as CheckedCluster
-from conformance.violation import Outcome
 from impl.raft.trace_lines import TraceLines
 from impl.simulation.cluster import PROTOCOLS, Cluster
 from impl.simulation.latency import SECOND

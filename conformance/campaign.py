@@ -8,14 +8,15 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from typing import Final
 
+from conformance.explaining.reason import reason_of
+from conformance.explaining.shorten import shorten
+from conformance.judging.violation import RefinementViolation
+from conformance.making.outcome import Failure
+from conformance.making.runs import Runs
 from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
 from conformance.own_raft.runs import runs_of
 from conformance.paxos.scenarios import RUNS as PAXOS
 from conformance.raft.scenarios import RUNS as RAFT
-from conformance.reason import reason_of
-from conformance.runs import Runs
-from conformance.shorten import shorten
-from conformance.violation import Failure, RefinementViolation
 from model_check.behaviour.progress import doing
 from spec.language.errors import IonianError
 

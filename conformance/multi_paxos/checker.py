@@ -8,7 +8,7 @@ hide. The spec knows neither clients nor what a node learns. So the checker dema
 - *Commands are applied in the order of their slots, each once, none skipped*, and each is the one that was chosen. After a restart the
   state machine goes on where it is, or starts again.
 - *No command is chosen more often than it was sent.*
-- *A read covers everything that was chosen when it arrived* (`conformance/reads.py`).
+- *A read covers everything that was chosen when it arrived* (`conformance/judging/reads.py`).
 
 In the spec a promise is one message for each slot of the scope, so a run starts with few slots. When they are used up, its steps are
 taken again with twice as many. Slots are independent, so the steps are still enabled.
@@ -19,12 +19,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from conformance.checker import HUGE, WrongEvent
+from conformance.judging.checker import HUGE, WrongEvent
+from conformance.judging.reads import Reads
+from conformance.judging.violation import sent_before_written
 from conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
 from conformance.paxos.acceptors import PaxosChecker
 from conformance.paxos.translation import Translation
-from conformance.reads import Reads
-from conformance.violation import sent_before_written
 from impl.multi_paxos import Commands, messages
 from impl.multi_paxos import Run as RunOfSlots
 from impl.simulation import events

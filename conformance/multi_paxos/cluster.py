@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from random import Random
 from typing import Any, ClassVar
 
-from conformance import cluster
+from conformance.making import cluster
 from conformance.multi_paxos.checker import Checker
 from impl.multi_paxos import Node, ProposalRefused
 from impl.simulation import events

@@ -14,8 +14,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Protocol, TypeAlias
 
-from conformance.checker import Cells, WrongEvent
-from conformance.describe import describe_ballot
+from conformance.judging.checker import Cells, WrongEvent
+from conformance.judging.describe import describe_ballot
 from conformance.paxos.translation import Translation
 from impl.multi_paxos import MemoryStorage, Ready, Vote, messages
 from impl.multi_paxos import Run as RunOfSlots

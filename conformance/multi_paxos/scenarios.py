@@ -1,4 +1,4 @@
-"""How the implementation is run: settings, and runs written by hand that random runs meet too rarely.
+"""How the implementation is run: settings, and scripted runs that random runs meet too rarely.
 
 Each of these scenarios is a correct run, and the one that shows some particular mistake. None depends on when a node sends a message.
 """
@@ -8,11 +8,11 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from conformance.duties import DUTIES, demand, demand_backpressure
+from conformance.judging.progress import World
+from conformance.making.duties import DUTIES, demand, demand_backpressure
+from conformance.making.runs import Runs, with_settings
+from conformance.making.situations import SITUATIONS, pass_time, reboot, tell
 from conformance.multi_paxos.cluster import Cluster
-from conformance.progress import World
-from conformance.runs import Runs, with_settings
-from conformance.situations import SITUATIONS, pass_time, reboot, tell
 from spec.multi_paxos import MultiPaxos
 
 SETTINGS = {"election_ticks": 3, "heartbeat_ticks": 2}

@@ -12,9 +12,9 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from conformance.describe import describe_event
+from conformance.judging.describe import describe_event
+from conformance.judging.violation import RefinementViolation
 from conformance.own_raft.host import Host
-from conformance.violation import RefinementViolation
 from impl.simulation import events
 from model_check.traces.ionian.checker import TraceChecker
 from model_check.traces.ionian.lines import Line, Message, Shown, ShownEntry

@@ -7,13 +7,13 @@ from dataclasses import dataclass
 from random import Random
 from typing import Any, ClassVar
 
-from conformance import cluster
-from conformance.describe import node_names
+from conformance.judging.describe import node_names
+from conformance.judging.progress import Stuck, World
+from conformance.making import cluster
 from conformance.own_raft.checker import Checker
 from conformance.own_raft.host import Host
 from conformance.own_raft.loading import load
 from conformance.own_raft.node import ConnectedNode
-from conformance.progress import Stuck, World
 from model_check.traces.ionian.lines import Header
 
 _PATIENCE = 300

@@ -6,9 +6,9 @@ import traceback
 from random import Random
 from typing import Any
 
+from conformance.making.runs import Runs
 from conformance.own_raft.cluster import Cluster
 from conformance.own_raft.situations import SITUATIONS
-from conformance.runs import Runs
 from model_check.behaviour.explain import shown_place
 from spec.any_raft import AnyRaft
 from spec.language.errors import IonianError

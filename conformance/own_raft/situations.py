@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from conformance.situations import SITUATIONS as OF_LOGS
-from conformance.situations import elect_among, propose_many, reboot, rest, talk
+from conformance.making.situations import SITUATIONS as OF_LOGS
+from conformance.making.situations import elect_among, propose_many, reboot, rest, talk
 
 _MANY = 12
 """More entries than fit into one message of small implementations."""

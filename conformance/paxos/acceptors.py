@@ -29,10 +29,10 @@ from dataclasses import replace
 from itertools import islice
 from typing import Any, TypeAlias
 
-from conformance.checker import Cells, RefinementChecker, Sent, Unreadable, WrongEvent, changed_cells, different_cells, key_of
+from conformance.judging.checker import Cells, RefinementChecker, Sent, Unreadable, WrongEvent, changed_cells, different_cells, key_of
+from conformance.judging.search import StepSearch
+from conformance.judging.violation import NO_MESSAGE, NOT_SENT, Difference, sent_before_written, wrong_message
 from conformance.paxos.translation import Translation
-from conformance.search import StepSearch
-from conformance.violation import NO_MESSAGE, NOT_SENT, Difference, sent_before_written, wrong_message
 from impl.simulation import events
 from model_check.behaviour.run import Run
 from model_check.traces.reasons import Reason

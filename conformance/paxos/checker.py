@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from conformance.checker import HUGE, WrongEvent
+from conformance.judging.checker import HUGE, WrongEvent
 from conformance.paxos.acceptors import PaxosChecker
 from conformance.paxos.mapping import CheckedNode, stored, translate
 from conformance.paxos.translation import Translation

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from conformance import cluster
+from conformance.making import cluster
 from conformance.paxos.checker import Checker
 
 

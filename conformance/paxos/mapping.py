@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from typing import Any, Protocol, TypeAlias
 
-from conformance.checker import Cells
+from conformance.judging.checker import Cells
 from conformance.paxos.translation import Translation
 from impl.paxos import messages
 from impl.simulation.disk import Disk

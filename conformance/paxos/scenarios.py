@@ -1,4 +1,4 @@
-"""How the implementation is run: settings, and runs written by hand that random runs meet too rarely.
+"""How the implementation is run: settings, and scripted runs that random runs meet too rarely.
 
 Each of these scenarios is a correct run, and the one that shows some particular mistake. None depends on when a node sends a message.
 """
@@ -8,10 +8,10 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
+from conformance.judging.progress import World
+from conformance.making.runs import Runs
+from conformance.making.situations import answer, reboot, rest
 from conformance.paxos.cluster import Cluster
-from conformance.progress import World
-from conformance.runs import Runs
-from conformance.situations import answer, reboot, rest
 from impl.simulation.workload import Workload
 from spec.paxos import Paxos
 

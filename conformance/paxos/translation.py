@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import itertools
 
-from conformance.describe import describe_ballot
+from conformance.judging.describe import describe_ballot
 from impl import paxos as impl
 from spec.consensus import Value
 from spec.language import Set

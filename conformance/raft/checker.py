@@ -6,17 +6,17 @@ from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from conformance.checker import HUGE, RefinementChecker, WrongEvent
-from conformance.describe import describe_event
+from conformance.judging.checker import HUGE, RefinementChecker, WrongEvent
+from conformance.judging.describe import describe_event
+from conformance.judging.reads import Reads
+from conformance.judging.search import Candidates
+from conformance.judging.violation import Difference, RefinementViolation, sent_before_written
 from conformance.raft.comparison import Comparison
 from conformance.raft.crashes import explain_crash
 from conformance.raft.mapping import NodeState, View, snapshot_index, view_of
 from conformance.raft.reasons import Append, explain_differences
 from conformance.raft.steps import HANDLERS, NodeEvent, RaftSearch
 from conformance.raft.translation import Translation
-from conformance.reads import Reads
-from conformance.search import Candidates
-from conformance.violation import Difference, RefinementViolation, sent_before_written
 from impl.raft import Entries, Raft, Ready, messages
 from impl.simulation import events
 from impl.simulation.raft_host import RaftHost

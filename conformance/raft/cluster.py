@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 from unittest.mock import patch
 
-from conformance import cluster
+from conformance.making import cluster
 from conformance.raft.checker import Checker
 from impl.raft import MemoryStorage, ProposalRefused, messages
 from impl.simulation import events

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from conformance.checker import changed_cells, different_cells, unknown_messages
+from conformance.judging.checker import changed_cells, different_cells, unknown_messages
+from conformance.judging.violation import Difference
 from conformance.raft import mapping
 from conformance.raft.mapping import NodeState, View
 from conformance.raft.steps import NodeEvent
 from conformance.raft.translation import Translation
-from conformance.violation import Difference
 from impl.raft import Ready, messages
 from model_check.behaviour.run import Run
 from model_check.behaviour.wording import counted

@@ -1,15 +1,15 @@
-"""What a Raft node owes its caller beyond safety: sentences of the paper and of `Config`, as runs. See `conformance/duties.py`."""
+"""What a Raft node owes its caller beyond safety: sentences of the paper and of `Config`, as runs. See `conformance/making/duties.py`."""
 
 from __future__ import annotations
 
 from unittest.mock import patch
 
-from conformance.duties import DUTIES as OF_LOGS
-from conformance.duties import LONG, commands_in, demand, demand_backpressure, settled
-from conformance.progress import leadership
+from conformance.judging.progress import leadership
+from conformance.making.duties import DUTIES as OF_LOGS
+from conformance.making.duties import LONG, commands_in, demand, demand_backpressure, settled
+from conformance.making.runs import with_settings
+from conformance.making.situations import pass_time, rest, round_trip, talk, tell
 from conformance.raft.cluster import Cluster
-from conformance.runs import with_settings
-from conformance.situations import pass_time, rest, round_trip, talk, tell
 from impl.raft import MemoryStorage, Raft, Snapshot
 from impl.raft.messages import InstallSnapshot
 from model_check.traces.raft_rules import NAMED

@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any, NamedTuple, Protocol
 
-from conformance.checker import Unreadable
+from conformance.judging.checker import Unreadable
 from conformance.raft.translation import Translation
 from impl.raft import Entries, Role
 from impl.simulation.raft_host import RaftHost

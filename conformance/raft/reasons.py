@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from conformance.judging.violation import Difference, wrong_message
 from conformance.raft.mapping import View
 from conformance.raft.steps import NodeEvent
-from conformance.violation import Difference, wrong_message
 from impl.raft import messages
 from impl.simulation.events import Deliver, Event
 from model_check.behaviour.run import Run

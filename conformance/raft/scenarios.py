@@ -1,4 +1,4 @@
-"""How the implementation is run: settings, and runs written by hand that random runs meet too rarely.
+"""How the implementation is run: settings, and scripted runs that random runs meet too rarely.
 
 Each of these scenarios is a correct run, and the one that shows some particular mistake.
 """
@@ -8,12 +8,12 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from conformance.progress import World
+from conformance.judging.progress import World
+from conformance.making.runs import Runs, with_settings
+from conformance.making.situations import MOST_TICKS, answer, propose_many, reboot, round_trip, talk, tell
 from conformance.raft.cluster import Cluster
 from conformance.raft.duties import DUTIES
 from conformance.raft.situations import SITUATIONS, snapshot_under_way, terms_ahead_of_the_longest_log
-from conformance.runs import Runs, with_settings
-from conformance.situations import MOST_TICKS, answer, propose_many, reboot, round_trip, talk, tell
 from impl.raft.messages import InstallSnapshot
 from spec.deployed_raft import DeployedRaft
 

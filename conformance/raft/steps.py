@@ -10,9 +10,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from conformance.judging.search import StepSearch
 from conformance.raft.mapping import NodeState, View, snapshot_index
 from conformance.raft.translation import SpecMessage, Translation
-from conformance.search import StepSearch
 from impl.raft import Entries, messages
 from impl.simulation.events import Deliver, Event
 from model_check.behaviour.run import Run

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 
-from conformance.checker import WrongEvent
+from conformance.judging.checker import WrongEvent
 from impl.raft import Entries, messages
 from spec.language import Window
 from spec.raft import AppendEntries, AppendReply, Node, RequestVote, VoteReply

@@ -12,9 +12,9 @@ from rich.console import Console
 from rich.text import Text
 
 from conformance.campaign import IMPLEMENTATIONS, MIX, Campaign, find_implementation
-from conformance.progress import Stuck
-from conformance.runs import BY_HAND, GUIDED, UNDECIDED
-from conformance.violation import BrokenDuty, RefinementViolation
+from conformance.judging.progress import Stuck
+from conformance.judging.violation import BrokenDuty, RefinementViolation
+from conformance.making.runs import GUIDED, SCRIPTED, UNDECIDED
 from ionian.cli.common import stats_option
 from ionian.cli.files import result_options, write_json
 from ionian.report.check import console, put, verdict_line
@@ -115,7 +115,7 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
     if any(campaign.situations.values()):
         rarest = sorted(campaign.situations.items(), key=lambda item: item[1])[:_RAREST]
         put(out, f"rarest situations: {', '.join(f'{_words(name)} {times}' for name, times in rarest)}", 2)
-    if kinds := [f"{number(campaign.covered[kind])} {kind}" for kind in (BY_HAND, GUIDED) if campaign.covered[kind]]:
+    if kinds := [f"{number(campaign.covered[kind])} {kind}" for kind in (SCRIPTED, GUIDED) if campaign.covered[kind]]:
         put(out, f"including {' and '.join(kinds)}", 2)
     put(out, f"not covered: {'; '.join(_gaps(campaign))}", 0)
     put(out, f"next: {_command(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}", 0)

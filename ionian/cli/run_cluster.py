@@ -14,8 +14,8 @@ from click.core import ParameterSource
 from rich.console import Console
 from rich.text import Text
 
-from conformance.describe import capitalized, describe_fault, name_nodes
-from conformance.views import describe_node
+from conformance.judging.describe import capitalized, describe_fault, name_nodes
+from conformance.judging.views import describe_node
 from impl.raft import TraceLines
 from impl.simulation.cluster import PROTOCOLS
 from impl.simulation.faults import Fault

@@ -10,11 +10,12 @@ from itertools import groupby
 
 from rich.console import Console
 
-from conformance.cluster import Effect, Play, as_call
-from conformance.describe import capitalized, name_nodes
-from conformance.progress import Stuck
-from conformance.reason import decisive_refusal, reason_of
-from conformance.violation import Failure, RefinementViolation
+from conformance.explaining.reason import decisive_refusal, reason_of
+from conformance.judging.describe import capitalized, name_nodes
+from conformance.judging.progress import Stuck
+from conformance.judging.violation import RefinementViolation
+from conformance.making.cluster import Effect, Play, as_call
+from conformance.making.outcome import Failure
 from impl import paxos, raft
 from ionian.report.check import put
 from ionian.report.recording import SHOWN_STEPS, Divergence, Event, Recording, renamed
@@ -72,7 +73,7 @@ def print_failure(out: Console, failure: Failure, *, full: bool = False) -> None
     error = failure.error
     if failure.duty is not None:
         code = failure.duty.__code__
-        put(out, f"A run written by hand, at {shown_place(code.co_filename, code.co_firstlineno)}: {failure.duty.__doc__}", 0)
+        put(out, f"A scripted run, at {shown_place(code.co_filename, code.co_firstlineno)}: {failure.duty.__doc__}", 0)
     if full:
         _print_code(out, failure)
     elif failure.play.moves:

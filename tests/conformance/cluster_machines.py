@@ -12,9 +12,9 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition,
 
 from conformance import multi_paxos, paxos, raft
 from conformance.campaign import IMPLEMENTATIONS
-from conformance.cluster import Cluster
-from conformance.shorten import shorten
-from conformance.violation import Failure
+from conformance.explaining.shorten import shorten
+from conformance.making.cluster import Cluster
+from conformance.making.outcome import Failure
 
 HOSTS = st.integers(1, 3)
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from conformance.judging.violation import NO_MESSAGE, Difference
 from conformance.raft import Cluster
 from conformance.raft.mapping import NodeState
-from conformance.violation import NO_MESSAGE, Difference
 from model_check.behaviour.run import Run
 from spec.raft import Role
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from conformance.describe import comment_on_event, describe_event, describe_fault, describe_message
+from conformance.judging.describe import comment_on_event, describe_event, describe_fault, describe_message
 from impl import paxos
 from impl.paxos import Ballot
 from impl.raft import Entries, Snapshot

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from conformance.judging.violation import BrokenDuty
 from conformance.raft.duties import DUTIES, MATCH_IS_HIGHEST
 from conformance.raft.scenarios import RUNS
-from conformance.violation import BrokenDuty
 from impl.raft import replication
 from impl.raft.progress import Progress
 from model_check.traces.raft_rules import NAMED

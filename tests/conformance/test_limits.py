@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conformance.limits import limits_of, limits_restored
+from conformance.making.limits import limits_of, limits_restored
 from conformance.raft.cluster import Cluster
 from impl.raft import log
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from conformance.violation import RefinementViolation
+from conformance.judging.violation import RefinementViolation
 
 sys.path.insert(0, str(Path(__file__).parent))
 from cluster_machines import MACHINES, search

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from conformance.limits import limits_restored
+from conformance.making.limits import limits_restored
 from tests.conformance.mutants import TABLE, NotApplicable, Replacement, catch, everyone, planted
 
 QUICK = (

@@ -17,15 +17,15 @@ from cluster_machines import MultiPaxosMachine, PaxosMachine
 from paxos_changes import CORRECT_MULTI_PAXOS, CORRECT_PAXOS, WRONG_MULTI_PAXOS, WRONG_PAXOS, proposals_made_at_the_event
 
 from conformance import multi_paxos, paxos
-from conformance.chaos import Chaos
-from conformance.checker import Unreadable
+from conformance.explaining.reason import reason_of
+from conformance.explaining.shorten import shorten
+from conformance.judging.checker import Unreadable
+from conformance.judging.progress import Stuck
+from conformance.judging.violation import RefinementViolation
+from conformance.making.chaos import Chaos
 from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS_RUNS
 from conformance.multi_paxos.scenarios import lead, tell, vote_unknown_to_the_leader
 from conformance.paxos.scenarios import RUNS as PAXOS_RUNS
-from conformance.progress import Stuck
-from conformance.reason import reason_of
-from conformance.shorten import shorten
-from conformance.violation import RefinementViolation
 from impl.multi_paxos.leadership import Leadership
 from impl.paxos import weighted
 from impl.paxos.acceptor import Acceptor, AcceptorState

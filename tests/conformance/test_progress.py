@@ -9,10 +9,10 @@ import pytest
 
 from conformance import multi_paxos, paxos, raft
 from conformance.campaign import IMPLEMENTATIONS
-from conformance.chaos import Chaos
-from conformance.progress import Clients, Stuck, World, draw_world
-from conformance.shorten import shorten
-from conformance.violation import Failure
+from conformance.explaining.shorten import shorten
+from conformance.judging.progress import Clients, Stuck, World, draw_world
+from conformance.making.chaos import Chaos
+from conformance.making.outcome import Failure
 from impl.multi_paxos import Node
 from impl.multi_paxos import node as multi_paxos_node
 from impl.paxos.acceptor import Acceptor

@@ -10,7 +10,7 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from full_comparison import all_differences
 
-from conformance.checker import Unreadable
+from conformance.judging.checker import Unreadable
 from conformance.raft import Cluster
 from conformance.raft.mapping import view_of
 from impl.raft import Entries, HardState, Ready, Snapshot

@@ -12,9 +12,10 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from full_comparison import all_differences
 
-from conformance import progress
-from conformance.chaos import Chaos, Recorder
-from conformance.progress import Stuck, World
+from conformance.explaining.shorten import shorten
+from conformance.judging import progress
+from conformance.judging.progress import Stuck, World
+from conformance.making.chaos import Chaos, Recorder
 from conformance.raft import steps
 from conformance.raft.checker import Checker
 from conformance.raft.cluster import Cluster
@@ -28,7 +29,6 @@ from conformance.raft.scenarios import (
     snapshot_under_way,
     snapshot_within_the_log,
 )
-from conformance.shorten import shorten
 from impl.raft import MessageError
 from impl.raft.messages import VoteReply
 from impl.simulation.cluster import Cluster as SimulatedCluster
@@ -165,7 +165,7 @@ def played(scenario, nodes=3) -> Cluster:
 
 
 @pytest.mark.parametrize(("scenario", "nodes"), [(s, nodes) for nodes, scenarios in SCENARIOS.items() for s in scenarios])
-def test_what_is_written_by_hand_is_explained(scenario, nodes):
+def test_what_is_scripted_is_explained(scenario, nodes):
     assert all_differences(played(scenario, nodes)) == []
 
 
@@ -197,7 +197,7 @@ def test_when_the_trouble_is_over_clients_are_served():
 
 
 def test_a_cluster_that_serves_nobody_is_stuck(monkeypatch):
-    monkeypatch.setattr("conformance.cluster.PATIENCE", 20)
+    monkeypatch.setattr("conformance.making.cluster.PATIENCE", 20)
     monkeypatch.setattr("impl.raft.core.Raft.step", lambda node, message: None)
     failure = RUNS.chaos(1, 3, count=50).failure
     assert isinstance(failure.error, Stuck)
@@ -258,5 +258,5 @@ def test_where_a_hint_is_missing_the_steps_are_found_by_search(monkeypatch):
 def test_what_the_checker_itself_cannot_read_is_no_divergence(monkeypatch):
     as_if_there = compile("lambda cluster: cluster.hosts[1].node.chief", progress.__file__, "eval")
     monkeypatch.setattr(progress, "leader_of", eval(as_if_there))
-    with pytest.raises(IonianError, match=r"Raft has no attribute `chief`, which conformance/progress.py:1 reads"):
+    with pytest.raises(IonianError, match=r"Raft has no attribute `chief`, which conformance/judging/progress.py:1 reads"):
         RUNS.chaos(0, 3, count=10)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from conformance.judging.violation import RefinementViolation
 from conformance.raft.scenarios import RUNS
-from conformance.violation import RefinementViolation
 from impl.raft import Entries, core
 from impl.raft.messages import AppendEntries, AppendReply, VoteReply
 from impl.raft.state import State

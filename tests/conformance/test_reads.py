@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from conformance.reads import Reads
+from conformance.judging.reads import Reads
 from impl.raft import ReadState
 from impl.simulation.events import Deliver, FinishWrite
 

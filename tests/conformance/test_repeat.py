@@ -9,13 +9,14 @@ import pytest
 from rich.console import Console
 
 from conformance.campaign import IMPLEMENTATIONS
-from conformance.cluster import Play
-from conformance.progress import World
+from conformance.explaining.repeat import Repetition, Step, renamed
+from conformance.explaining.shorten import shorten
+from conformance.judging.progress import World
+from conformance.judging.violation import RefinementViolation
+from conformance.making.cluster import Play
+from conformance.making.outcome import Failure
 from conformance.raft.cluster import Cluster
 from conformance.raft.scenarios import RUNS
-from conformance.repeat import Repetition, Step, renamed
-from conformance.shorten import shorten
-from conformance.violation import Failure, RefinementViolation
 from impl.raft import replication
 from impl.raft.messages import RequestVote
 from ionian.report.conformance import print_failure
@@ -100,7 +101,7 @@ def test_a_run_is_shortened_to_one_node_if_one_shows_the_mistake():
 
 
 def test_the_report_says_so_if_the_search_was_stopped(monkeypatch):
-    monkeypatch.setattr("conformance.shorten._MOST_EVENTS", 300)
+    monkeypatch.setattr("conformance.explaining.shorten._MOST_EVENTS", 300)
     with named("committed entries beyond the first batch are never applied").in_place():
         out = Console(file=StringIO())
         print_failure(out, shorten(RUNS.run(0, 3).failure, RUNS))

@@ -8,9 +8,9 @@ import pytest
 
 from benchmarks import guidance
 from conformance.campaign import IMPLEMENTATIONS
+from conformance.making.schedules import Action, Guide, Player
 from conformance.raft import Cluster
 from conformance.raft.scenarios import RUNS
-from conformance.schedules import Action, Guide, Player
 from tests.conformance.mutants import named
 
 

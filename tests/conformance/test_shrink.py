@@ -5,7 +5,7 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conformance.shrink import shrink
+from conformance.explaining.delta_debugging import shrink
 
 
 def needing(needed):

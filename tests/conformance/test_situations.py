@@ -6,9 +6,9 @@ import pytest
 
 from conformance import multi_paxos, raft
 from conformance.campaign import IMPLEMENTATIONS, MIX
+from conformance.making.situations import settle
 from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
 from conformance.raft.scenarios import RUNS as RAFT
-from conformance.situations import settle
 
 
 @pytest.mark.parametrize("nodes", [2, 3, 5])

@@ -13,9 +13,9 @@ from pathlib import Path
 import pytest
 
 from conformance.campaign import IMPLEMENTATIONS, Campaign
+from conformance.explaining.reason import SENTENCES, reason_of
+from conformance.judging.violation import RefinementViolation
 from conformance.raft import Cluster
-from conformance.reason import SENTENCES, reason_of
-from conformance.violation import RefinementViolation
 from impl.raft.state import State
 from ionian.cli.main import run
 from ionian.report.conformance import text

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from conformance.judging.progress import Stuck, World
+from conformance.judging.violation import RefinementViolation
+from conformance.making.runs import UNDECIDED
+from conformance.making.situations import pass_time
 from conformance.own_raft import Cluster
 from conformance.own_raft.runs import runs_of
-from conformance.progress import Stuck, World
-from conformance.runs import UNDECIDED
-from conformance.situations import pass_time
-from conformance.violation import RefinementViolation
 from model_check.behaviour.run import Run
 from tests.conformance.own_raft.changed_rafts import (
     CORRECT,

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from conformance.judging.violation import RefinementViolation
 from conformance.own_raft.runs import runs_of
-from conformance.violation import RefinementViolation
 
 pytest.importorskip("pysyncobj")
 ADAPTER = Path(__file__).parents[3] / "examples" / "pysyncobj_node.py"

@@ -17,8 +17,8 @@ from contextlib import suppress
 from random import Random
 from typing import Any, NamedTuple, TypeAlias
 
-from conformance.cluster import Move, Play
-from conformance.limits import limits_restored
+from conformance.making.cluster import Move, Play
+from conformance.making.limits import limits_restored
 
 MOST_TICKS = 25
 """A timer that has not expired after so many ticks is not running."""

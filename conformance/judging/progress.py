@@ -31,14 +31,14 @@ from functools import partial
 from random import Random
 from typing import TYPE_CHECKING, Any
 
-from conformance.describe import node_names
-from conformance.views import describe_node
+from conformance.judging.describe import node_names
+from conformance.judging.views import describe_node
 from impl.paxos import Phase
 from impl.paxos.quorums import majority
 from model_check.behaviour.wording import listed
 
 if TYPE_CHECKING:
-    from conformance.cluster import Cluster
+    from conformance.making.cluster import Cluster
 
 PATIENCE = 1_000
 """A client that waits for more ticks than this waits for ever. In a correct cluster, it waits for at most a fifth."""

@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from functools import reduce
 from typing import Final
 
-from conformance.describe import name_nodes
-from conformance.violation import NOT_SENT, RefinementViolation
+from conformance.judging.describe import name_nodes
+from conformance.judging.violation import NOT_SENT, RefinementViolation
 from model_check.behaviour.refusal import Refusal
 from model_check.traces.reasons import rule_of
 from spec.language.values import show

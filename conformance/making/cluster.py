@@ -9,10 +9,10 @@ from random import Random
 from typing import Any, ClassVar, TypeAlias
 from unittest.mock import patch
 
-from conformance.describe import comment_on_event, describe_event, describe_message
-from conformance.limits import limits_restored, set_limit
-from conformance.progress import PATIENCE, Stuck, World, demand_progress, draw_world
-from conformance.situations import talk
+from conformance.judging.describe import comment_on_event, describe_event, describe_message
+from conformance.judging.progress import PATIENCE, Stuck, World, demand_progress, draw_world
+from conformance.making.limits import limits_restored, set_limit
+from conformance.making.situations import talk
 from impl.simulation import cluster as simulation
 from impl.simulation import events
 from impl.simulation.host import CommandLog
@@ -333,7 +333,7 @@ class Play:
         return replace(found, lines=tuple(lines[-most:]))
 
     def as_code(self, scenario: Callable[..., None] | None = None) -> str:
-        """The run as Python, with the effect of each call as a comment. If it was written by hand, its function may stand for the calls."""
+        """The run as Python, with the effect of each call as a comment. If it is scripted, its function may stand for the calls."""
         package = self.make.__module__.rpartition(".")[0]
         arguments = ", ".join([f"nodes={self.nodes}", f"seed={self.seed}", *(f"{k}={v!r}" for k, v in self.settings.items())])
         calls = [as_call(move) for move in self.moves]
@@ -342,7 +342,7 @@ class Play:
         lines = [f"{call:<{width}}  # {comment}" if comment else call for call, comment in zip(calls, comments, strict=True)]
         imports = [f"from {package} import Cluster"]
         if any(isinstance(argument, World) for move in self.moves for argument in move):
-            imports.insert(0, "from conformance.progress import World")
+            imports.insert(0, "from conformance.judging.progress import World")
         if "quorums" in self.settings:
             imports.append("from impl.paxos import explicit, weighted")
         if scenario is not None:

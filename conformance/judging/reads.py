@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable
 from typing import Any
 
-from conformance.describe import node_names
+from conformance.judging.describe import node_names
 from impl import multi_paxos, raft
 from impl.simulation import events
 from model_check.behaviour.wording import counted

@@ -1,6 +1,6 @@
 """Finds a short run that fails like a given one.
 
-1. **Descend.** Take simpler settings and fewer nodes, and leave out steps (`shrink.py`). This ends at a run that needs each of its steps.
+1. **Descend.** Take simpler settings and fewer nodes, and leave out steps (`delta_debugging.py`). This ends at a run that needs each of its steps.
 2. **Vary.** Another run may still be much shorter. So replace or move steps, swap nodes, try another end, or begin a new run. Go on from each variation
    that fails and is about as short. Stop when many variations have gained nothing.
 3. **Polish.** Leave out single calls of the shortest run. Afterwards it needs each of them.
@@ -16,16 +16,16 @@ from dataclasses import replace
 from random import Random
 from typing import Any, NamedTuple
 
-from conformance.chaos import Chaos
-from conformance.cluster import Cluster, Move, Play, hurried
-from conformance.limits import limits_restored
-from conformance.progress import Stuck
-from conformance.quorums import Weighted
-from conformance.repeat import WRITES, Repetition, Step, renamed
-from conformance.runs import Runs
-from conformance.search import brief_searches
-from conformance.shrink import shrink
-from conformance.violation import Failure
+from conformance.explaining.delta_debugging import shrink
+from conformance.explaining.repeat import WRITES, Repetition, Step, renamed
+from conformance.judging.progress import Stuck
+from conformance.judging.search import brief_searches
+from conformance.making.chaos import Chaos
+from conformance.making.cluster import Cluster, Move, Play, hurried
+from conformance.making.limits import limits_restored
+from conformance.making.outcome import Failure
+from conformance.making.quorums import Weighted
+from conformance.making.runs import Runs
 
 _PATIENCE = 100
 """Variations stop after so many events without a gain, times the square of the shortest run's length."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from conformance.describe import describe_ballot, node_names
+from conformance.judging.describe import describe_ballot, node_names
 from impl import multi_paxos, raft
 from impl.multi_paxos.leadership import Leadership
 from impl.paxos import Phase

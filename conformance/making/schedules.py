@@ -14,8 +14,8 @@ from collections.abc import Hashable, Sequence
 from random import Random
 from typing import Any, NamedTuple
 
-from conformance.progress import leader_of
-from conformance.situations import MOST_TICKS, propose_many, reboot, rest
+from conformance.judging.progress import leader_of
+from conformance.making.situations import MOST_TICKS, propose_many, reboot, rest
 
 _LENGTH = 40
 """The number of random actions in a new schedule. A variation adds half as many."""

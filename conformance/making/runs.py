@@ -9,15 +9,16 @@ from dataclasses import dataclass, replace
 from random import Random
 from typing import Any, TypeAlias
 
-from conformance.chaos import Chaos, Recorder, Situation
-from conformance.checker import RefinementChecker
-from conformance.cluster import Cluster, Play
-from conformance.limits import limits_restored
-from conformance.progress import World, bare_majority, draw_world
-from conformance.quorums import draw_quorums
-from conformance.schedules import Guide, Player
-from conformance.situations import settle
-from conformance.violation import BrokenDuty, Failure, Outcome
+from conformance.judging.checker import RefinementChecker
+from conformance.judging.progress import World, bare_majority, draw_world
+from conformance.judging.violation import BrokenDuty
+from conformance.making.chaos import Chaos, Recorder, Situation
+from conformance.making.cluster import Cluster, Play
+from conformance.making.limits import limits_restored
+from conformance.making.outcome import Failure, Outcome
+from conformance.making.quorums import draw_quorums
+from conformance.making.schedules import Guide, Player
+from conformance.making.situations import settle
 from impl.simulation.cluster import Cluster as SimulatedCluster
 from impl.simulation.events import Event
 from impl.simulation.nemesis import draw_faults
@@ -35,13 +36,15 @@ _SCENARIO_SEEDS = 2
 _BRIEF = 5
 """The number of brief runs of a seed."""
 _BRIEF_EVENTS = 1_000
-GUIDED, BY_HAND, UNDECIDED = "guided runs", "runs written by hand", "undecided"
+GUIDED, SCRIPTED, UNDECIDED = "guided runs", "scripted runs", "undecided"
 """Counted in `Outcome.covered`."""
+BY_HAND = SCRIPTED
+"""Its former name."""
 _GUIDED_SEEDS = range(5, 1 << 62, 3)
 """These seeds have a guided search, too. It needs many runs to learn, and must not depend on other seeds."""
 
 Scenario: TypeAlias = Callable[[Any], None]
-"""A run written by hand. Its argument is a new cluster."""
+"""A scripted run. Its argument is a new cluster."""
 _own_settings: dict[Scenario, Mapping[str, Any]] = {}
 
 
@@ -63,7 +66,7 @@ class Runs:
         cluster: The class of its clusters.
         spec: The spec that it must follow.
         draw_settings: Draws the settings of a run, as in the implementation's Config.
-        scenarios: Runs written by hand, by the number of nodes; part of seeds 0 and 1.
+        scenarios: Scripted runs, by the number of nodes; part of seeds 0 and 1.
         scenario_settings: The settings of the scenarios.
         workload: What the clients of the simulator do.
         situations: Events that belong together. They happen in random runs, and in short runs of their own.
@@ -127,9 +130,9 @@ class Runs:
         return self.cluster(nodes, 0, **_own_settings.get(scenario, self.scenario_settings))
 
     def scenario(self, happens: Scenario, nodes: int) -> Outcome:
-        """A run written by hand."""
+        """A scripted run."""
         cluster = self.cluster_for(happens, nodes)
-        outcome = self._followed(lambda: happens(cluster), cluster.checker, cluster.play, Counter([BY_HAND]))
+        outcome = self._followed(lambda: happens(cluster), cluster.checker, cluster.play, Counter([SCRIPTED]))
         if outcome.failure is not None and (isinstance(outcome.failure.error, BrokenDuty) or not cluster.moves):
             return replace(outcome, failure=replace(outcome.failure, duty=happens))
         return outcome

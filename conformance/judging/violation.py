@@ -1,14 +1,12 @@
-"""The result of a run: how an implementation violates its spec, if it does."""
+"""How an implementation violates its spec."""
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Any
 
-from conformance.cluster import Play
-from conformance.search import CloseStep
+from conformance.judging.search import CloseStep
 from model_check.behaviour.refusal import Refusal
 from model_check.traces.reasons import Reason, wrong_fields
 from spec.language.values import show
@@ -129,53 +127,7 @@ class RefinementViolation(Exception):
 
 
 class BrokenDuty(RefinementViolation):
-    """All events are steps of the spec, but a node has not done what a run written by hand demands (`duties.py`)."""
-
-
-@dataclass(frozen=True)
-class Failure:
-    """A run that fails.
-
-    Attributes:
-        error: A RefinementViolation, or what the implementation raised.
-        play: The run, up to the failure.
-        length: How many events the run had when the failure was found.
-        minimal: Whether the run is known to need each of its events.
-        duty: Of a BrokenDuty: the function that makes the run and demands the duty.
-    """
-
-    error: Exception
-    play: Play
-    length: int
-    minimal: bool = False
-    duty: Callable[..., None] | None = None
-
-    def as_code(self) -> str:
-        """Python that raises the error again."""
-        return self.play.as_code(self.duty)
-
-
-@dataclass(frozen=True)
-class Outcome:
-    """The result of some runs.
-
-    Attributes:
-        events: The number of events.
-        steps: The number of steps of the spec.
-        failure: The first run that fails, if there is one.
-        runs: The number of runs.
-        covered: How often each kind of event, each situation and each kind of step happened.
-    """
-
-    events: int
-    steps: int
-    failure: Failure | None = None
-    runs: int = 1
-    covered: Counter[str] = field(default_factory=Counter)
-
-    def __add__(self, other: Outcome) -> Outcome:
-        covered = self.covered + other.covered
-        return Outcome(self.events + other.events, self.steps + other.steps, self.failure or other.failure, self.runs + other.runs, covered)
+    """All events are steps of the spec, but a node has not done what a scripted run demands (`duties.py`)."""
 
 
 def _refusal(r: Refusal) -> dict[str, object]:

@@ -11,9 +11,9 @@ from itertools import accumulate
 from random import Random
 from typing import Any, TypeAlias
 
-from conformance.checker import RefinementChecker
-from conformance.cluster import Cluster, Move
-from conformance.limits import limits_of
+from conformance.judging.checker import RefinementChecker
+from conformance.making.cluster import Cluster, Move
+from conformance.making.limits import limits_of
 from impl.simulation import events
 from impl.simulation.host import Host
 

@@ -6,9 +6,9 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 from typing import Any, TypeAlias
 
-from conformance.describe import describe_event
-from conformance.search import StepSearch
-from conformance.violation import NO_MESSAGE, NOT_SENT, Difference, RefinementViolation
+from conformance.judging.describe import describe_event
+from conformance.judging.search import StepSearch
+from conformance.judging.violation import NO_MESSAGE, NOT_SENT, Difference, RefinementViolation
 from impl.simulation import events
 from model_check.behaviour.effects import place_of_change
 from model_check.behaviour.run import Run

@@ -1,4 +1,4 @@
-"""What every replicated log owes its caller beyond safety, in runs written by hand.
+"""What every replicated log owes its caller beyond safety, in scripted runs.
 
 Random runs cannot show this. There, a node may do less than the spec, because the network could be the cause. Here, the run leaves no other cause.
 The runs use only the public interface of a node, and do not depend on when it builds a message.
@@ -14,11 +14,11 @@ from itertools import product
 from typing import Any
 from unittest.mock import patch
 
-from conformance.cluster import hurried
-from conformance.progress import Stuck, World, leadership
-from conformance.runs import with_settings
-from conformance.situations import elect_among, pass_time, rest, round_trip, settle, talk
-from conformance.violation import BrokenDuty
+from conformance.judging.progress import Stuck, World, leadership
+from conformance.judging.violation import BrokenDuty
+from conformance.making.cluster import hurried
+from conformance.making.runs import with_settings
+from conformance.making.situations import elect_among, pass_time, rest, round_trip, settle, talk
 from impl.simulation import cluster as simulation
 from model_check.behaviour.wording import listed
 from model_check.traces.reasons import Reason

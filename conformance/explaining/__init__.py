@@ -1,0 +1,8 @@
+"""Shortens a run that fails, and says why it fails.
+
+- `shorten.py` looks for a shorter run: with fewer nodes, simpler settings, or a variation.
+- `delta_debugging.py` leaves out items of any list; here, events.
+- `repeat.py` keeps the meaning of the other events: the same message arrives, and the same timer
+  expires.
+- `reason.py` gives the reason in one sentence.
+"""

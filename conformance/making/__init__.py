@@ -1,0 +1,21 @@
+"""Makes runs. Each event is a method call on a cluster (`cluster.py`), so a run can be repeated.
+
+Each seed gives several runs (`runs.py`), in a cluster of 1 to 7 nodes:
+
+- a short run for each situation (`situations.py`): events that belong together and rarely follow
+  each other by chance. An example is a leader that is cut off just as it hands over.
+- a run in which anything may happen at any time (`chaos.py`), the situations too.
+- brief runs of the same kind, after which a bare majority must commit one command.
+- a run of `impl/simulation`, in virtual time and with faults.
+- for every third seed, runs of large actions such as whole elections, which the spec guides to
+  rare states (`schedules.py`).
+
+Each run has other settings, and some have other quorums (`quorums.py`). Limits that stand in the
+code, such as the most entries in one batch, become small in some (`limits.py`).
+
+Seeds 0 and 1 also run the scenarios of each protocol. They are correct, scripted runs. Each one is
+the case in which some particular mistake shows. Some also demand what the spec does not, such as
+the limits of the Config (`duties.py`).
+
+The result of runs is a record of `outcome.py`.
+"""

@@ -1,0 +1,40 @@
+"""Programs that import modules by their former paths keep working."""
+
+from importlib import import_module
+
+import pytest
+
+RELEASED = {
+    "campaign": "Campaign",
+    "chaos": "Chaos",
+    "checker": "RefinementChecker",
+    "cluster": "Play",
+    "describe": "describe_event",
+    "duties": "demand",
+    "limits": "set_limit",
+    "progress": "World",
+    "quorums": "Weighted",
+    "reads": "Reads",
+    "reason": "reason_of",
+    "repeat": "Repetition",
+    "runs": "Runs",
+    "schedules": "Guide",
+    "search": "StepSearch",
+    "shorten": "shorten",
+    "shrink": "shrink",
+    "situations": "talk",
+    "views": "describe_node",
+    "violation": "Failure",
+}
+
+
+@pytest.mark.parametrize(("module", "name"), [*RELEASED.items(), ("violation", "BrokenDuty")])
+def test_a_former_path_gives_the_present_object(module, name):
+    found = getattr(import_module(f"conformance.{module}"), name)
+    assert found is getattr(import_module(found.__module__), name)
+
+
+def test_a_moved_module_exists_once():
+    from conformance import progress
+
+    assert progress is import_module("conformance.judging.progress")
