@@ -16,8 +16,9 @@ Also in this folder:
 - `trace.py`, `linearize.py`: commands that check recorded files.
 - `explore.py`, `export.py`, `listing.py`: `explore` and `play`, `export`, `list`.
 - `files.py`, `long_search.py`, `watch.py`: options for output files, for long searches, and `--watch`.
+- `internal_error.py`: reports a bug of Ionian, with status 4.
 - `sources.py`: makes sure that the present checkout is checked.
 """
 
-USAGE_ERROR, INCONCLUSIVE = 2, 3
+USAGE_ERROR, INCONCLUSIVE, INTERNAL_ERROR = 2, 3, 4
 """The exit statuses of a command that ends without a verdict."""

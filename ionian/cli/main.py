@@ -16,10 +16,11 @@ from typing import cast
 import click
 
 from ionian.cli import INCONCLUSIVE, USAGE_ERROR
+from ionian.cli.internal_error import report_internal_error
 from ionian.cli.sources import check_sources, elsewhere
 from model_check.behaviour.progress import live_line
 from spec.language import IonianError
-from spec.language.errors import did_you_mean, short_path
+from spec.language.errors import InternalError, did_you_mean, short_path
 
 COMMANDS = {
     "Check a protocol": {
@@ -99,7 +100,7 @@ def _hyphenated(name: str) -> str:
 def ionian() -> None:
     """Check consensus protocols and their implementations.
 
-    Exit status: 0 all is well, 1 violated, 2 usage or spec error, 3 inconclusive.
+    Exit status: 0 all is well, 1 violated, 2 usage or spec error, 3 inconclusive, 4 internal error.
     """
 
 
@@ -117,11 +118,13 @@ def run(arguments: Sequence[str] | None = None) -> int:
     except click.ClickException as error:
         command = error.ctx.command_path if isinstance(error, click.UsageError) and error.ctx else ""
         return _error(error.format_message() + (f" (see `{command} --help`)" if command else ""))
+    except InternalError as error:
+        return report_internal_error(error)
     except IonianError as error:
         return _error(str(error))
     except SyntaxError as error:
         if not Path(error.filename or "").is_file():
-            raise  # the user cannot edit this file
+            return report_internal_error(error)  # the user cannot edit this file
         return _error(f"{short_path(str(error.filename))}:{error.lineno}: {error.msg}")
     except (click.Abort, KeyboardInterrupt):
         click.echo("interrupted", err=True)
@@ -132,12 +135,12 @@ def run(arguments: Sequence[str] | None = None) -> int:
     except BrokenPipeError:
         # The reader (`| head`) has closed the pipe. Discard the rest of the output, also when Python exits.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-        return 0
+        return INCONCLUSIVE
     except Exception as error:
-        # Users edit the implementations. An exception from anywhere else is a bug of Ionian, and keeps its traceback.
+        # Users edit the implementations. An exception from anywhere else is a bug of Ionian.
         *_, (frame, line) = traceback.walk_tb(error.__traceback__)
         if not frame.f_globals.get("__name__", "").startswith("impl."):
-            raise
+            return report_internal_error(error)
         return _error(f"{short_path(frame.f_code.co_filename)}:{line}: {type(error).__name__}: {error}")
 
 

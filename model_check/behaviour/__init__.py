@@ -29,7 +29,7 @@ Also in this folder:
 - `specs.py`: finds the protocol that a command names.
 - `evaluation.py`, `trace.py`: steps and behaviours under CPython.
 - `run.py`, `run_values.py`, `lookups.py`: a behaviour whose steps are given.
-- `verdict.py`: verdicts, exit statuses and JSON.
+- `verdict.py`, `gate.py`: verdicts, exit statuses and JSON; what every green verdict must show.
 - `deadlock.py`: explains a deadlock.
 - `senders.py`: which step sent a message in a channel.
 - `fairness.py`, `endless.py`: fairness conditions, and loops that violate liveness.

@@ -14,6 +14,7 @@ from typing import Any
 
 from model_check.behaviour.evaluation import successors
 from spec.language import IonianError, Protocol, Scope, State, Step
+from spec.language.errors import InternalError
 from spec.quorums import majorities
 
 
@@ -120,13 +121,13 @@ def replay_path(protocol: Protocol, path: Sequence[int], starts: Sequence[State]
     """
     starts = starts or protocol.initial_states()
     if not path or not 0 <= path[0] < len(starts):
-        raise IonianError(f"internal error: path {list(path)} starts at none of the {len(starts)} initial states; please report it with the command")
+        raise InternalError(f"internal error: path {list(path)} starts at none of the {len(starts)} initial states; please report it with the command")
     steps = []
     state, shown = starts[path[0]], seen(starts[path[0]])
     for number, position in enumerate(path[1:], start=1):
         enabled = list(successors(protocol, shown))
         if not 0 <= position < len(enabled):
-            raise IonianError(f"internal error: step {number} of path {list(path)} is not enabled under CPython; please report it with the command")
+            raise InternalError(f"internal error: step {number} of path {list(path)} is not enabled under CPython; please report it with the command")
         step, shown = enabled[position][0], seen(enabled[position][1])
         state = protocol.step(state, step)
         steps.append((step, state))

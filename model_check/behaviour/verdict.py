@@ -11,9 +11,10 @@ from model_check.behaviour.deadlock import explain_deadlock, is_deadlock
 from model_check.behaviour.endless import instances
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, guarded, well_typed
 from model_check.behaviour.explain import Explanation, explain
+from model_check.behaviour.gate import Grounds, objection
 from model_check.behaviour.trace import Origin, Trace, short
-from spec.language import IonianError, Protocol, SpecError, State, Step, ir
-from spec.language.errors import did_you_mean
+from spec.language import Protocol, SpecError, State, Step, ir
+from spec.language.errors import InternalError, did_you_mean
 
 Verdict: TypeAlias = Literal["holds", "no violation found", "violated", "inconclusive"]
 
@@ -30,7 +31,7 @@ def worst_status(statuses: Iterable[int]) -> int:
     return min(statuses, key=(2, 1, 3, 0).index)
 
 
-class EngineError(IonianError):
+class EngineError(InternalError):
     """CPython does not confirm an engine's answer. This is a bug of the checker, never of the spec."""
 
 
@@ -65,7 +66,19 @@ class EngineResult:
     @property
     def verdict(self) -> Verdict:
         """The verdict, within the scope and the bounds of the search."""
-        return "violated" if self.trace is not None else "inconclusive" if self.stopped else "holds"
+        return "violated" if self.trace is not None else "inconclusive" if self.stopped or self.objection else "holds"
+
+    def grounds(self) -> Grounds | None:
+        """What the engine did, for the gate. None for a result that no engine has made."""
+        return None
+
+    @property
+    def objection(self) -> str:
+        """Why a completed search without a violation is not green. Empty if the gate has no objection."""
+        if self.trace is not None or self.stopped:
+            return ""
+        grounds = self.grounds()
+        return "" if grounds is None else objection(grounds)
 
     def select(self, *names: str, **more: object) -> dict[str, Any]:
         """The origin, then the named attributes, then `more`, as JSON values."""

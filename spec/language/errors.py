@@ -15,6 +15,10 @@ class IonianError(Exception):
     """An error that its message alone explains; the command line prints it and exits with status 2."""
 
 
+class InternalError(IonianError):
+    """A bug of Ionian, never of the user's input. A command ends with status 4."""
+
+
 class SpecError(IonianError):
     """A spec that the language refuses: `file:line:column: what was found; what to write instead`."""
 

@@ -1,0 +1,47 @@
+"""Reports a bug of Ionian: one message, the traceback in a file, and a status that no verdict has."""
+
+from __future__ import annotations
+
+import platform
+import shlex
+import sys
+import tempfile
+import textwrap
+import traceback
+
+import click
+
+from ionian.cli import INTERNAL_ERROR
+from spec.language.errors import InternalError
+
+_LONGEST = 600
+"""The most characters of the message. The file has all of it."""
+
+
+def report_internal_error(error: Exception) -> int:
+    """Say what went wrong and how to report it. Returns the exit status."""
+    text = str(error).partition("; please report it")[0].removeprefix("internal error: ")
+    if not isinstance(error, InternalError):
+        text = f"{type(error).__name__}: {text}"
+    text = "".join(c if c.isprintable() else " " for c in text[:_LONGEST])
+    click.echo(textwrap.fill(f"internal error: {text}", 80, subsequent_indent="  "), err=True)
+    click.echo("This is a bug of Ionian, not a verdict. Please report it as an issue in", err=True)
+    click.echo("Ionian's repository, with your input files and these details:", err=True)
+    click.echo(_saved(_details(error)), err=True)
+    return INTERNAL_ERROR
+
+
+def _details(error: Exception) -> str:
+    command = shlex.join(["ionian", *sys.argv[1:]])
+    system = f"Python {platform.python_version()}, {platform.platform()}"
+    return "\n".join([command, system, "", "".join(traceback.format_exception(error))])
+
+
+def _saved(details: str) -> str:
+    """The name of a new file with the details, or the details if no file can be written."""
+    try:
+        with tempfile.NamedTemporaryFile(prefix="ionian-", suffix=".txt", delete=False) as file:
+            file.write(details.encode(errors="replace"))
+    except OSError:
+        return details
+    return file.name
