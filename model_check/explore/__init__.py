@@ -33,6 +33,7 @@ Also in this folder:
 
 - `parts/`: one search on many machines.
 - `memory.py`, `estimate.py`: the limit of memory, and the expected number of states.
+- `spec_digest.py`: names a spec in saved searches and in the cache.
 - `gaps.py`: what a search never reached.
 - `distinct_values.py`: makes counterexamples easier to read.
 - `state_graph.py`: the states as a networkx graph.

@@ -58,7 +58,7 @@ Also in this folder:
 - `symmetry.py`, `dead_messages.py`, `refinement.py`: write the code for reductions and mappings.
 - `runtime.py`, `engine.py`, `chunks.py`: hashing, the table of fingerprints, and the stored states.
 - `cache.py`: machine code on disk (`behaviour/cache_folder.py` says where).
-- `saved.py`, `visited.py`, `late.py`, `wide_kernel.py`: searches on disk or on many machines.
+- `saved.py`, `upgrade.py`, `visited.py`, `late.py`, `wide_kernel.py`: searches on disk or on many machines.
 - `random_walks.py`, `walk_kernel.py`: random walks.
 - `state_graph.py`: the graph for liveness.
 """

@@ -9,8 +9,10 @@ from __future__ import annotations
 
 import copy
 import itertools
+import shutil
 import time
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 
 import numpy as np
@@ -18,11 +20,13 @@ import numpy as np
 from model_check.behaviour.progress import doing
 from model_check.behaviour.trace import Origin
 from model_check.explore import memory
-from model_check.explore.contract import Options, Outcome, ending_in_order
+from model_check.explore.contract import Options, Outcome, Save, ending_in_order
 from model_check.explore.native.chunks import Chunk, Spilled
 from model_check.explore.native.late import LateExplorer, digest
-from model_check.explore.native.saved import Checkpoints, Draft, File
+from model_check.explore.native.saved import Checkpoints, Draft, File, format_of
+from model_check.explore.native.upgrade import OLD_FORMAT, OtherSpec, Upgrade
 from model_check.explore.native.visited import SIEVE_BYTES, Visited
+from model_check.explore.spec_digest import spec_digest
 from spec.language import IonianError, Protocol
 
 SECONDS = 10.0
@@ -36,12 +40,20 @@ class Resumable(LateExplorer):
     """A search that begins at the newest checkpoint in the folder of `options.save`, if there is one."""
 
     checkpoints: Checkpoints | None = None
+    upgrade: Upgrade | None = None
     earlier = 0.0
 
     def run(self) -> Outcome:
         """Explore from the newest checkpoint on."""
         try:
-            return super().run()
+            outcome = super().run()
+            if self.upgrade and outcome.stopped:
+                outcome.warnings.append(self.upgrade.note)
+            return outcome
+        except OtherSpec:
+            assert self.upgrade
+            shutil.rmtree(self.upgrade.save.folder, ignore_errors=True)
+            raise
         finally:
             if self.checkpoints:
                 self.checkpoints.close()
@@ -58,20 +70,38 @@ class Resumable(LateExplorer):
             return
         try:
             with doing(f"reading {self.options.save.folder}"):
-                self.checkpoints = Checkpoints(self.options.save, self._identity())
+                self.checkpoints = self._open(self.options.save)
         except OSError as error:
             raise IonianError(f"cannot use {self.options.save.folder}: {error.strerror}; name a folder that you can write to") from None
         if figures := copy.deepcopy(self.checkpoints.figures):
-            if self.options.max_depth is not None and figures["depth"] > self.options.max_depth:
-                raise IonianError(f"{self.checkpoints.folder} is {figures['depth']} steps deep already; give at least that for --max-depth")
+            self._refuse_lower_limit(self.options.save, figures["depth"])
             self.totals = {name: np.array(figures.pop(name), np.int64) for name in self.totals}
             self.earlier = figures.pop("seconds")
             vars(self.outcome).update(figures)
             self.frontier = list(self.checkpoints.frontier())
             self.consumed = self.outcome.distinct_states - sum(chunk.count for chunk in self.frontier)
 
-    def _identity(self) -> dict[str, Any]:
-        """What decides the answer. The fingerprints of the first states also show whether the hash function is the same."""
+    def _open(self, save: Save) -> Checkpoints:
+        """Lock the folder. The search of an old folder goes on in a new one within it."""
+        if save.resume and format_of(save) == OLD_FORMAT:
+            self.upgrade = Upgrade(save, self._asked())
+            self._refuse_lower_limit(save, self.upgrade.depth)
+            save = self.upgrade.save
+            self.options = replace(self.options, save=save)
+        return Checkpoints(save, self._asked() | self._digests())
+
+    def _refuse_lower_limit(self, save: Save, depth: int) -> None:
+        if self.options.max_depth is not None and depth > self.options.max_depth:
+            raise IonianError(f"{save.folder} is {depth} steps deep already; give at least that for --max-depth")
+
+    def note_level(self, states: int) -> None:
+        """Also compare the level with that of an old folder."""
+        if self.upgrade:
+            self.upgrade.compare(self.outcome, states, self.violated is not None)
+        super().note_level(states)
+
+    def _asked(self) -> dict[str, Any]:
+        """What the command says about the search."""
         origin = Origin.of(self.protocol)
         return {
             "spec": self.protocol.ir.name,
@@ -79,7 +109,14 @@ class Resumable(LateExplorer):
             "quorums": origin.quorums,
             "rules removed": sorted(origin.without),
             **{name: getattr(self.options, name) for name in DECIDING},
-            "program": self.program_digest(),
+        }
+
+    def _digests(self) -> dict[str, str]:
+        """What else decides the answer. The fingerprints of the first states also show whether the hash function is the same."""
+        return {
+            "spec digest": spec_digest(self.protocol.ir),
+            "layout": spec_digest(*self.layout.slots.values()),
+            "dead messages": spec_digest(*self.program.reduction.receipts.items()),
             "first states": digest([self.frontier[0].load().rows.tobytes(), self.first_prints.tobytes()]),
         }
 

@@ -1,0 +1,36 @@
+"""A digest of what a spec means: its IR, without positions, comments and captions."""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import fields, is_dataclass
+
+from spec.language import Protocol
+from spec.language.types import SortType
+
+
+def spec_digest(*parts: object) -> str:
+    """A hash of some parts of the IR. It is the same in every process, wherever the spec lies."""
+    known: dict[int, str] = {}
+
+    def text_of(part: object) -> str:
+        if isinstance(part, tuple):
+            return f"({','.join(map(text_of, part))})"
+        if isinstance(part, SortType):
+            return f"{part.name}:{part.ordered}:{part.position}:{part.cls.beyond}"
+        if isinstance(part, type):
+            return text_of(part.ir) if issubclass(part, Protocol) else part.__name__
+        if not is_dataclass(part):
+            return repr(part)
+        # Each call of a helper has the helper's whole body, so hash every node only once.
+        if id(part) not in known:
+            meant = (f.name for f in fields(part) if f.compare and f.name != "doc")
+            inner = ",".join(text_of(getattr(part, name)) for name in meant)
+            known[id(part)] = _hashed(f"{type(part).__name__}({inner})")
+        return known[id(part)]
+
+    return _hashed(text_of(parts))
+
+
+def _hashed(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:24]

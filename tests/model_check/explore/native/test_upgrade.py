@@ -1,0 +1,44 @@
+"""A saved search belongs to its spec, not to the generated code. Folders of format 2 go on."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+from search_modes import answer, in_parts
+
+from model_check.explore.contract import Options, Save
+from model_check.explore.native import explore
+from spec.language import IonianError
+
+OLD = Path(__file__).parents[3] / "data" / "format_2"
+TEXT = (OLD / "counter.py").read_text(encoding="utf-8")
+CHANGES = {"guard": ("[n] >= 0", "[n] != 2"), "invariant": ("<= 3", "<= 2")}
+
+
+def options(folder=None, resume=True, **more):
+    return Options(symmetry=True, deadlock=True, save=folder and Save(folder, resume), **more)
+
+
+@pytest.mark.parametrize(("name", "search"), [("halfway", in_parts), ("finished", explore)])
+def test_an_old_folder_goes_on_with_its_spec_only(name, search, load_spec, tmp_path):
+    folder = shutil.copytree(OLD / name, tmp_path / name)
+    for change in CHANGES.values():
+        changed = load_spec(TEXT.replace(*change)).Counter()
+        with pytest.raises(IonianError, match="at depth 3.*; go on with the spec that began it"):
+            search(changed, options(folder))
+    protocol = load_spec(TEXT).Counter()
+    with pytest.raises(IonianError, match="steps deep already"):
+        search(protocol, options(folder, max_depth=2))
+    assert "computed once more" in search(protocol, options(folder, max_time=1e-9)).warnings[0]
+    for _ in range(2):
+        assert answer(search(protocol, options(folder))) == answer(explore(protocol, options()))
+
+
+def test_comments_may_change_and_meanings_may_not(load_spec, tmp_path):
+    folder = tmp_path / "search"
+    explore(load_spec(TEXT).Counter(), options(folder, resume=False, max_depth=1))
+    for change in CHANGES.values():
+        with pytest.raises(IonianError, match="has a search with spec digest"):
+            explore(load_spec(TEXT.replace(*change)).Counter(), options(folder))
+    reworded = load_spec("# moved\n" + TEXT.replace("Node n counts", "One more")).Counter()
+    assert explore(reworded, options(folder)).distinct_states == 20
