@@ -121,9 +121,9 @@ class _Painter:
 
     def picture(self) -> Picture:
         messages = [v for v in self.shared if isinstance(v.type, SetType) and isinstance(v.type.of, RecordType)]
-        sent = [show(member) for v in messages for member in sorted(getattr(self.state, v.name), key=sort_key)]
-        shared = [self._fact(v, getattr(self.state, v.name)) for v in self.shared if v not in messages]
-        history = [self._fact(v, getattr(self.state, v.name)) for v in self.protocol.ir.variables if v.kind == "history"]
+        sent = [show(member) for v in messages for member in sorted(self.state[v.name], key=sort_key)]
+        shared = [self._fact(v, self.state[v.name]) for v in self.shared if v not in messages]
+        history = [self._fact(v, self.state[v.name]) for v in self.protocol.ir.variables if v.kind == "history"]
         return Picture(tuple(map(self._node, self.lanes.elements)), tuple(shared), tuple(sent), tuple(history))
 
     def _node(self, element: Any) -> Node:
@@ -136,7 +136,7 @@ class _Painter:
             if len(variable.keys) > 1:
                 facts += self._of_others(variable, element)
                 continue
-            value = getattr(self.state, variable.name)[element]
+            value = self.state[variable.name][element]
             match variable.value_type:
                 case EnumType(cls=cls):
                     badges.append(Badge(show(value), list(cls).index(value), variable.doc))
@@ -148,7 +148,7 @@ class _Painter:
 
     def _of_others(self, variable: ir.Variable, element: Any) -> Iterator[Fact]:
         """A map with several keys: the entries of a node as one fact. Those that are empty or zero are left out."""
-        found = {" ".join(map(show, key[1:])): brief(value) for key, value in getattr(self.state, variable.name).items() if key[0] == element}
+        found = {" ".join(map(show, key[1:])): brief(value) for key, value in self.state[variable.name].items() if key[0] == element}
         if text := ", ".join(f"{key}: {value}" for key, value in found.items() if value not in ("none", "0", "no")):
             yield Fact(words(variable.name), text, variable.doc)
 
@@ -159,11 +159,11 @@ class _Painter:
         return Fact(words(variable.name), brief(value), variable.doc, hue, empty)
 
     def _log(self, variable: ir.Variable, value: Any, marker: ir.Variable | None, element: Any) -> Log:
-        covered = int(getattr(self.state, marker.name)[element]) if marker else 0
+        covered = int(self.state[marker.name][element]) if marker else 0
         type_ = variable.value_type
         assert isinstance(type_, SeqType)
         # All nodes show their logs from the same position on, unless one is too short for that.
-        longest = max(len(log.entries) for _, log in getattr(self.state, variable.name).items())
+        longest = max(len(log.entries) for _, log in self.state[variable.name].items())
         earlier = max(0, min(longest - _SHOWN_ENTRIES, len(value.entries) - 2))
         entries = (self._entry(type_.of, position, entry, position <= covered) for position, entry in enumerate(value.entries[earlier:], start=earlier + 1))
         note = f"{words(marker.name)} {covered}" if marker else ""

@@ -53,7 +53,7 @@ class RecordedBehaviours(Behaviours):
         for binder in act.parameters:
             match binder.domain:
                 case ir.SetDomain(set=ir.Read(variable=variable, keys=())):
-                    only[binder.name] = self._latest(getattr(state, variable))
+                    only[binder.name] = self._latest(state[variable])
                 case ir.SortDomain(type=SortType(cls=cls)) if protocol.context.sizes[cls] > LISTED:
                     only[binder.name] = [cls(n) for n in self._numbers(cls, state) if n < protocol.context.sizes[cls] + cls.beyond]
                 case ir.SubsetDomain(sort=SortType(cls=cls)):

@@ -130,7 +130,7 @@ def _effects(protocol: Protocol, before: State, after: State, step: Step) -> lis
     acting = {value for _, value in step.arguments[:1]}
     ranked: list[tuple[int, str]] = []
     for variable in protocol.ir.variables:
-        old, new = getattr(before, variable.name), getattr(after, variable.name)
+        old, new = before[variable.name], after[variable.name]
         if old == new or variable.kind == "history":
             continue
         if isinstance(variable.type, SetType) and isinstance(variable.type.of, RecordType):

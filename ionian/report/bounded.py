@@ -119,7 +119,7 @@ def _variables_that_matter(protocol: ir.ProtocolIR, found: Counterexample) -> se
         return None
     actions = [protocol.action(step.action) for step in found.steps]
     parts = ir.walk_all((goal.body, *(part for act in actions for part in (*act.parameters, *act.body))))
-    changed = {name for before, after in itertools.pairwise(found.states) for name, value in before.items() if getattr(after, name) != value}
+    changed = {name for before, after in itertools.pairwise(found.states) for name, value in before.items() if after[name] != value}
     return changed | {item.variable for item in parts if isinstance(item, ir.Read)}
 
 

@@ -192,7 +192,7 @@ def print_steps(out: Console, start: str, steps: Sequence[Step], states: Sequenc
     for heading, names in (("", [name for name, _ in states[0].items() if name not in others]), ("not read by this step or property:", others)):
         if heading and names:
             put(out, heading, 6, style="dim")
-        for line in repr(State(tuple(names), tuple(getattr(states[0], name) for name in names))).splitlines():
+        for line in repr(State(tuple(names), tuple(states[0][name] for name in names))).splitlines():
             put(out, line, 8, style="dim" if heading else "")
     for position, step in enumerate(steps, start=1):
         put(out, f"{position:>4}  {step}", 6, first=0, style="bold")

@@ -75,7 +75,7 @@ def _data(protocol: Protocol, trace: Trace, shown: Diagram) -> dict[str, Json]:
         **trace.origin.to_json(),
         "without": [dict(protocol.ir.rules).get(rule, rule) for rule in trace.origin.without],
         "reason": _reason(protocol, trace),
-        "variables": [_variable(v, getattr(trace.initial, v.name)) for v in protocol.ir.variables],
+        "variables": [_variable(v, trace.initial[v.name]) for v in protocol.ir.variables],
         "rows": rows,
     }
 
@@ -123,8 +123,8 @@ def _has_members(variable: ir.Variable) -> bool:
 def _changes(protocol: ir.ProtocolIR, before: State | None, after: State) -> Iterator[Json]:
     """The differences between two states: `[variable, entry, value]`, for a set `[variable, 0, added, removed]`. Without `before`, the whole state."""
     for number, variable in enumerate(protocol.variables):
-        new = getattr(after, variable.name)
-        old = None if before is None else getattr(before, variable.name)
+        new = after[variable.name]
+        old = None if before is None else before[variable.name]
         if before is not None and new == old:
             continue
         if _has_members(variable):

@@ -83,7 +83,7 @@ def _explain_types(protocol: Protocol, state: State) -> Explanation:
     variable = protocol.ir.variable(wrong[0]) if wrong else protocol.ir.variables[0]
     place = shown_place(variable.place.file, variable.place.line)
     doc = "Each variable holds a value of its type within the scope."
-    return Explanation(TYPE_INVARIANT, doc, place, types, place, (), tuple((n, show(getattr(state, n))) for n in wrong))
+    return Explanation(TYPE_INVARIANT, doc, place, types, place, (), tuple((n, show(state[n])) for n in wrong))
 
 
 def shown_place(file: str, line: int) -> str:

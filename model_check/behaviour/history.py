@@ -66,7 +66,7 @@ def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
 def projected(state: State, smaller: Protocol) -> State:
     """The part of a state that a protocol without history has."""
     names = tuple(v.name for v in smaller.ir.variables)
-    return State(names, tuple(getattr(state, name) for name in names))
+    return State(names, tuple(state[name] for name in names))
 
 
 def with_history(protocol: Protocol, trace: Trace, prefix: Trace | None = None) -> Trace | None:

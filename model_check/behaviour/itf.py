@@ -104,7 +104,8 @@ def _decode(type_: Type, data: Any) -> Any:
         case OptionType(of=of):
             return None if data == {"tag": "None"} else _decode(of, data)
         case RecordType(cls=cls, name=name, fields=fields):
-            if data["tag"] != name or set(data) != {"tag", *(f for f, _ in fields)}:
+            # A field called `tag` takes the place of the record's name.
+            if (data["tag"] != name and "tag" not in dict(fields)) or set(data) != {"tag", *(f for f, _ in fields)}:
                 raise ValueError(name)
             return cls(*(_decode(t, data[f]) for f, t in fields))
         case SetType(of=of):

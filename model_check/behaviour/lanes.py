@@ -119,10 +119,10 @@ class Lanes:
         are always shown.
         """
         for variable in self.in_cells:
-            value = getattr(state, variable.name)[element]
+            value = state[variable.name][element]
             if isinstance(variable.value_type, EnumType):
                 yield show(value)
-            elif self.protocol.ir.init.parameters or value != getattr(initial, variable.name)[element]:
+            elif self.protocol.ir.init.parameters or value != initial[variable.name][element]:
                 named = variable.name if variable.value_type == BOOL and value else f"{variable.name}={show(value)}"
                 yield named if len(self.in_cells) > 1 else show(value)
 
@@ -139,14 +139,14 @@ class Lanes:
 
     def _beside(self, state: State) -> State:
         """The part of the state that the cells do not show."""
-        return State(tuple(v.name for v in self.beside), tuple(getattr(state, v.name) for v in self.beside))
+        return State(tuple(v.name for v in self.beside), tuple(state[v.name] for v in self.beside))
 
     def _sent(self, trace: Trace, number: int, step: Step) -> int | None:
         """The number of the step that sent the message received by this one. None if it receives none, or one that left late, between two steps."""
         for binder, (_, value) in zip(self.protocol.ir.action(step.action).parameters, step.arguments, strict=True):
             match binder.domain:
                 case ir.SetDomain(set=ir.Read(variable=variable, keys=())):
-                    return next((i for i, state in enumerate(trace.states[:number]) if value in getattr(state, variable)), None)
+                    return next((i for i, state in enumerate(trace.states[:number]) if value in state[variable]), None)
         return None
 
 

@@ -67,7 +67,7 @@ def _outside(protocol: Protocol, state: State, binder: ir.Binder, chosen: dict[s
     value = chosen[binder.name]
     match binder.domain:
         case ir.SetDomain(set=ir.Read(variable=variable, keys=keys)):
-            held = getattr(state, variable)
+            held = state[variable]
             names = [k.name for k in keys if isinstance(k, ir.Name)]
             if names:
                 found = tuple(chosen[n] for n in names)

@@ -22,13 +22,13 @@ class Scope:
 
     __slots__ = ("sizes",)
 
-    def __init__(self, **sizes: int) -> None:
+    def __init__(self, /, **sizes: int) -> None:
         for name, size in sizes.items():
             if not isinstance(size, int) or isinstance(size, bool):
                 raise ScopeError(f"the size of `{name}` must be a whole number, got {size!r}")
         self.sizes: Mapping[str, int] = dict(sizes)
 
-    def replace(self, **sizes: int) -> Scope:
+    def replace(self, /, **sizes: int) -> Scope:
         """The same scope with some sizes changed."""
         return Scope(**{**self.sizes, **sizes})
 

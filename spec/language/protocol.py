@@ -108,12 +108,18 @@ def refines(abstract: type[Protocol]) -> Callable[[F], F]:
 
 
 class State:
-    """An immutable, hashable state; variables are attributes."""
+    """An immutable, hashable state. `state["x"]` is the variable x, and so is `state.x` unless a method has that name."""
 
     __slots__ = ("_hash", "_names", "_values")
 
     def __init__(self, names: tuple[str, ...], variable_values: tuple[Any, ...]) -> None:
         self._names, self._values, self._hash = names, variable_values, hash(variable_values)
+
+    def __getitem__(self, name: str) -> Any:
+        try:
+            return self._values[self._names.index(name)]
+        except ValueError:
+            raise KeyError(f"no variable `{name}`; the state has {', '.join(self._names)}") from None
 
     def __getattr__(self, name: str) -> Any:
         try:
@@ -287,7 +293,7 @@ class Protocol:
         return matching[0]
 
     @classmethod
-    def state_of(cls, **variables: Any) -> Self:
+    def state_of(cls, /, **variables: Any) -> Self:
         """A state of this protocol from the values of its variables (for refinement mappings).
 
         It is a `State`; a spec, which sees states as instances of the protocol, may treat it as one.
@@ -384,7 +390,7 @@ class Protocol:
             case tree.SubsetDomain(sort=sort):
                 return subsets(sort.cls)
             case tree.SetDomain(set=tree.Read(variable=variable, keys=keys)):
-                held = getattr(state, variable)
+                held = state[variable]
                 if keys:
                     key = tuple(chosen[k.name] for k in keys if isinstance(k, tree.Name))
                     held = held[key if len(key) > 1 else key[0]]
