@@ -49,7 +49,8 @@ Load of the machine before the first measurement: {load:.2f}.
 ## Exploring
 
 All explorers of a space found the same number of distinct states and the same depth, or there would be no table.
-Rates are distinct states a second by the median of the runs; no symmetry anywhere.
+Rates are distinct states a second by the median of the runs; no symmetry anywhere. The comparison covers one protocol, and sets fingerprints
+against Spin's exact search. It does not say which tool is faster on your spec.
 
 - **Ionian** times exploring, with compiled code at hand, all properties and witnesses checked, states told apart by
   64-bit fingerprints, and links for shortest counterexamples kept.
@@ -110,19 +111,17 @@ def measure(quick: bool) -> Found:
 
 
 def targets(found: Found) -> list[Row]:
-    """Each target with its figure. A comparison with Spin takes one core each, although Spin's depth-first search gives no shortest traces."""
+    """Each target with its figure."""
     ours = {(e.space.name, e.workers): e for e in found.explorations if e.explorer == "Ionian"}
     small = sorted((e for e in ours.values() if e.space.sizes.get("ballot") == 3), key=lambda e: e.median)[:1]
     large = [e for (_, workers), e in ours.items() if workers == 2 and e.space.sizes.get("ballot") == 4]
     raft = [e for (_, workers), e in ours.items() if workers == 2 and e.space.spec == "raft"]
     ratios = {name: e.median / ours[name, 2].median for (name, workers), e in ours.items() if workers == 1 and (name, 2) in ours and e.states > 5_000_000}
-    pairs = {f"{e.explorer}, {e.space.name}": (ours[e.space.name, 1].rate, e.rate) for e in found.explorations if e.explorer.startswith("Spin")}
     check, breaking = ([found.commands[name]] if name in found.commands else [] for name in LIMITS)
     return [
         *target("Paxos, 3 ballots: explored in under 0.15 s", [("", f"{e.median:.3f} s with {counted(e.workers, 'worker')}", e.median < 0.15) for e in small]),
         *target("Paxos, 4 ballots: at least 2,000,000 distinct states a second with 2 workers", [("", f"{e.rate:,.0f}", e.rate >= 2e6) for e in large]),
         *target("2 workers: at least 1.6 times 1 worker, on more than 5,000,000 states", [(n, f"{r:.2f} times", r >= 1.6) for n, r in ratios.items()]),
-        *target("Ahead of Spin on one core", [(name, f"{own:,.0f} against {peer:,.0f} a second", own > peer) for name, (own, peer) in pairs.items()]),
         *target(
             "Raft, 3 nodes: at least 500,000 distinct states a second with 2 workers, over at least 20,000,000",
             [("", f"{e.rate:,.0f} over {e.states:,}", e.rate >= 5e5 and e.states >= 2e7) for e in raft],

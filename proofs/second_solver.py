@@ -1,7 +1,7 @@
 """A second solver, cvc5, checks the obligations of a proof, written as SMT-LIB.
 
 `python -m proofs.second_solver` writes the table `proofs/second-solver.md`. cvc5 is an optional extra:
-`pip install 'ionian[second-solver]'`. Supports come from the proof's ledger.
+`pip install -e '.[second-solver]'`. Supports come from the proof's ledger.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ def ask(text: str, options: tuple[str, ...], seconds: float) -> str:
     try:
         import cvc5  # noqa: PLC0415  # an optional extra
     except ImportError:
-        raise IonianError("cvc5 is not installed; write: pip install 'ionian[second-solver]'") from None
+        raise IonianError("cvc5 is not installed; write: pip install -e '.[second-solver]'") from None
     terms = cvc5.TermManager()
     solver = cvc5.Solver(terms)
     solver.setOption("tlimit-per", str(int(seconds * 1000)))

@@ -19,7 +19,7 @@ def check(path: Path) -> None:
     if path.suffix not in SUFFIXES:
         raise LatencyError(f"{path}: the name of a picture ends in {' or '.join(SUFFIXES)}")
     if importlib.util.find_spec("matplotlib") is None:
-        raise LatencyError("drawing needs matplotlib: pip install 'ionian[graph]'")
+        raise LatencyError("drawing needs matplotlib: pip install -e '.[graph]'")
 
 
 def draw(studies: Sequence[Study], title: str, path: Path) -> None:
@@ -29,7 +29,7 @@ def draw(studies: Sequence[Study], title: str, path: Path) -> None:
     # A fixed salt makes equal pictures equal files. Mathematical text is off, because a region's name may contain `$`.
     with matplotlib.rc_context({"svg.hashsalt": "ionian", "text.parse_math": False}):
         figure = matplotlib.figure.Figure(figsize=(1.5 + len(studies) * (0.8 + 0.95 * max(len(s.homes) for s in studies)), 7), layout="constrained")
-        figure.suptitle(f"{title}: latency in milliseconds; bars to p50, whiskers to p99", fontsize=11)
+        figure.suptitle(f"{title}: simulated latency in milliseconds; bars to p50, whiskers to p99", fontsize=11)
         parts = figure.subfigures(2, 1, hspace=0.04, squeeze=False)
         _row(parts[0, 0], studies, [_writes(s) for s in studies], "write", "region of the leader, or of the proposer")
         _row(parts[1, 0], studies, [_reads(s) for s in studies], "read", "region of the client")

@@ -49,7 +49,7 @@ def _serve(protocol: Protocol, host: str, port: int | None, page: str, file: Bin
     try:
         from ionian.explorer import files, server  # noqa: PLC0415  # an extra
     except ModuleNotFoundError as error:
-        raise IonianError(f"the explorer needs {error.name}: pip install 'ionian[explorer]'") from None
+        raise IonianError(f"the explorer needs {error.name}: pip install -e '.[explorer]'") from None
     site = server.Site(protocol)
     if file is not None:
         with live_line(console(stderr=True), f"opening {file.name}"):

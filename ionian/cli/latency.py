@@ -50,7 +50,7 @@ def latency(*, reference: str, sizes: tuple[int, ...], jitter: bool, stats: bool
 
     Runs Ionian's Raft on a simulated cluster. Times writes and reads, then crashes the leader and times how long no write succeeds.
 
-    For Consul, add `--election-timeout 5000 --fsync 2`. docs/latency.md explains these, and has the options for etcd.
+    The round trips are assumed, and nodes need no processing time. docs/latency.md has the method.
     """
     settings, out, studies = Settings(**asked), console(), []
     methods = METHODS if stats or json_file or picture else ANSWER

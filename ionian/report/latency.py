@@ -22,8 +22,8 @@ def print_answer(out: Console, study: Study, settings: Settings) -> None:
         out.print(Text(line))
     out.print()
     _print_costs(out, study)
-    out.print(Text("* Calculated, not measured. Clock drift can make lease reads stale."))
-    out.print()
+    out.print(Text("* Calculated, not simulated. Clock drift can make lease reads stale."))
+    out.print(Text("Simulated: Ionian's Raft, with assumed round trips and no processing time."))
     out.print(Text(_election_timeout(study)))
 
 

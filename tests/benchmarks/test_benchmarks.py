@@ -74,7 +74,6 @@ def test_targets_are_held_against_medians():
         "Paxos, 3 ballots: explored in under 0.15 s": True,
         "Paxos, 4 ballots: at least 2,000,000 distinct states a second with 2 workers": True,
         "2 workers: at least 1.6 times 1 worker, on more than 5,000,000 states: Paxos, 3 acceptors, 4 ballots, 2 values": False,
-        "Ahead of Spin on one core: Spin, breadth-first, Paxos, 3 acceptors, 4 ballots, 2 values": True,
         "Raft, 3 nodes: at least 500,000 distinct states a second with 2 workers, over at least 20,000,000": True,
         "Compiling: at most 15 s the first time: Paxos": False,
         "Compiling: under 1 s from the cache: Paxos": True,
@@ -82,8 +81,6 @@ def test_targets_are_held_against_medians():
         "`ionian break raft` in under 5 minutes": False,
     }
     assert targets(figures(paxos_seconds=0.2))[0][2] == "**not met**"
-    behind = next(row for row in targets(figures(spin_seconds=5.0)) if "Spin" in row[0])
-    assert behind[1:] == ("1,370,011 against 1,644,013 a second", "**not met**")
 
 
 def test_what_was_not_measured_is_neither_met_nor_missed():

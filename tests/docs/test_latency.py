@@ -44,14 +44,6 @@ def test_the_command_for_json_and_a_picture_runs(tmp_path: Path, monkeypatch: py
     assert fields | {"clusters", "figures"} == set(re.findall(r"`(\w+)`", row))
 
 
-def test_the_options_for_a_system_are_its_election_timeout_and_its_fsyncs() -> None:
-    rows = re.findall(r"^\| (etcd|Consul)[^|]*\| (\d+) ms \| (\d) \|[^|]*\| `(.*)` \|$", TEXT, flags=re.MULTILINE)
-    assert [system for system, *_ in rows] == ["etcd", "Consul", "Consul"]
-    for _, timeout, fsyncs, options in rows:
-        assert options == f"--election-timeout {timeout} --fsync {fsyncs}"
-        assert run(["latency", *options.split(), "--operations", "1", "--crashes", "1"]) == 0
-
-
 def test_all_options_are_listed() -> None:
     options = {name for p in latency.params if isinstance(p, click.Option) for name in (*p.opts, *p.secondary_opts)} - {"--jitter"}
     names = "".join(re.findall(r"^\| (`--[^|]+)", TEXT, flags=re.MULTILINE))

@@ -56,15 +56,13 @@ COMMANDS = {
     "ionian check elections": Command(),
     "ionian break raft": Command(long=True, quick=" --rule leader-needs-a-majority-of-votes", distinct="VIOLATED  election_safety after 4 steps"),
     'ionian break raft --rule "vote once per term"': Command(),
-    'ionian break raft --rule "commit only entries of the current term"': Command(long=True),
-    "ionian latency": Command(),
-    "ionian latency --nodes 5 --election-timeout 5000 --fsync 2": Command(),
+    "ionian check raft": Command(long=True, quick=" --nodes 2 --terms 1 --index 1", distinct="HOLDS  "),
+    "ionian prove raft": Command(long=True),
     "ionian refine impl raft": Command(long=True, quick=" --seeds 2", distinct="covered: impl/raft against spec/deployed_raft.py, "),
-    "ionian run raft --seed 7 --trace run.ndjson": Command(),
+    "ionian run raft --seconds 1 --trace run.ndjson": Command(),
     "ionian trace validate run.ndjson": Command(),
-    "ionian trace validate tests/data/consul/stale-commit.ndjson.gz": Command(status=1),
 }
-NEEDS = {"ionian trace validate run.ndjson": "ionian run raft --seed 7 --trace run.ndjson"}
+NEEDS = {"ionian trace validate run.ndjson": "ionian run raft --seconds 1 --trace run.ndjson"}
 
 
 @pytest.fixture

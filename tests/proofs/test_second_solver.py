@@ -50,12 +50,12 @@ def test_a_support_that_does_not_suffice_is_not_refuted():
 @pytest.mark.parametrize("protocol", [VotingProof, PaxosProof, pytest.param(RaftProof, marks=pytest.mark.long)])
 def test_the_second_solver_confirms(protocol):
     """cvc5 refutes every query, too."""
-    pytest.importorskip("cvc5", reason="cvc5, an optional extra, is not installed: pip install 'ionian[second-solver]'")
+    pytest.importorskip("cvc5", reason="cvc5, an optional extra, is not installed: pip install -e '.[second-solver]'")
     assert {(o.obligation, o.path): o.answer for o in opinions(protocol) if o.answer != "unsat"} == {}
 
 
 def test_the_second_solver_finds_a_model_where_lemmas_are_missing():
-    pytest.importorskip("cvc5", reason="cvc5, an optional extra, is not installed: pip install 'ionian[second-solver]'")
+    pytest.importorskip("cvc5", reason="cvc5, an optional extra, is not installed: pip install -e '.[second-solver]'")
     prover = Prover(PaxosProof, frozenset(), Limits())
     obligation = Obligation("phase_2b", "votes_bind")
     (query,) = prover.encoding.queries(obligation)

@@ -37,8 +37,9 @@ def test_the_answer_fits_a_terminal_and_begins_with_the_cost_of_a_write(capsys: 
         "read (ReadIndex)                       0.8 to 1.0 ms       1.6 to 2.2 ms",
         "read with a leader lease *                      0 ms       0.8 to 1.2 ms",
         "read at any node, may be stale *                0 ms                0 ms",
-        "* Calculated, not measured. Clock drift can make lease reads stale.",
+        "* Calculated, not simulated. Clock drift can make lease reads stale.",
     ]
+    assert lines[11] == "Simulated: Ionian's Raft, with assumed round trips and no processing time."
     assert lines[12] == "The outage grows with --election-timeout (here 1000 ms). Your disk: --fsync MS."
     assert len(lines) == 14
 
@@ -198,5 +199,5 @@ def test_a_picture_without_matplotlib_is_refused_before_anything_is_measured(mon
     monkeypatch.setitem(__import__("sys").modules, "matplotlib", None)
     assert latency("--topology", "three-zones", "--plot", str(tmp_path / "p.svg")) == 2
     shown = capsys.readouterr()
-    assert "drawing needs matplotlib: pip install 'ionian[graph]'" in shown.err
+    assert "drawing needs matplotlib: pip install -e '.[graph]'" in shown.err
     assert not shown.out

@@ -1,4 +1,4 @@
-"""Hosts of Multi-Paxos and of Single-Decree Paxos, driven by hand."""
+"""Hosts of Multi-Paxos and of Single-Decree Paxos, in scripted runs."""
 
 from __future__ import annotations
 

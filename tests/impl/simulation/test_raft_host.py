@@ -1,4 +1,4 @@
-"""A Raft host, driven by hand: its disk, its crashes, its state machine."""
+"""A Raft host, in scripted runs: its disk, its crashes, its state machine."""
 
 from __future__ import annotations
 

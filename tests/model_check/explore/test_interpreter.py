@@ -142,7 +142,7 @@ def counters(**sizes: int) -> Counters:
 
 
 COUNTS = [
-    # From TLC on Lamport's Paxos.tla, and by hand: a value among three is chosen or none is.
+    # From TLC on Lamport's Paxos.tla, and by counting: a value among three is chosen or none is.
     (Consensus(Scope(value=3)), False, 4),
     (Consensus(Scope(value=3)), True, 2),
     (Paxos(Scope(acceptor=3, ballot=2, value=1)), False, 1681),

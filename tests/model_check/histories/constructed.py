@@ -1,4 +1,4 @@
-"""Histories made for tests: written by hand, or recorded from an object that is atomic by construction and then falsified."""
+"""Histories made for tests: scripted, or recorded from an object that is atomic by construction and then falsified."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Traces of etcd/raft written by hand: what a server's line shows is what its lines before left, unless something else is said."""
+"""Scripted traces of etcd/raft: what a server's line shows is what its lines before left, unless something else is said."""
 
 from __future__ import annotations
 

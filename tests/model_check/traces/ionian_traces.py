@@ -1,4 +1,4 @@
-"""Traces in Ionian's own format: of simulated clusters, and small ones by hand."""
+"""Traces in Ionian's own format: of simulated clusters, and small scripted ones."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def checked(lines: Iterable[str | Line], folder: Path) -> Result:
     return check_trace(path)
 
 
-# --- By hand: servers a, b and c that have each line's state on the disk when they log it
+# --- Scripted: servers a, b and c that have each line's state on the disk when they log it
 
 HEADER: Line = {"format": "ionian", "version": 1, "nodes": ["a", "b", "c"]}
 LOGGED: Line = {**HEADER, "writes": "logged"}

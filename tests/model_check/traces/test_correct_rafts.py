@@ -112,7 +112,7 @@ def test_a_correct_raft_is_valid_and_its_faulty_twin_is_not(name: str, tmp_path:
     assert (found.line, found.reason.why) == (line, why)
 
 
-# --- More of the same kinds, by hand
+# --- More of the same kinds, scripted
 
 X = {"last_log_index": 1, "last_log_term": 1}
 FOLLOWS = {"term": 1, "voted_for": "a"}

@@ -83,7 +83,7 @@ def test_an_eventful_run_has_everything_in_it_and_is_explained(tmp_path: Path) -
     assert_explained(lines, tmp_path)
 
 
-# --- By hand: what a correct server may do
+# --- Scripted: what a correct server may do
 
 
 def test_an_election_and_an_entry(tmp_path: Path) -> None:
@@ -150,7 +150,7 @@ def test_fields_and_lines_that_may_be_left_out(tmp_path: Path) -> None:
     lines = [{k: v for k, v in line.items() if k != "snapshot_index"} for line in REPLICATION]
     assert_explained([HEADER, *lines], tmp_path)
     noted = [{**line, "note": {"at": "12:00", "file": 7}} for line in REPLICATION]
-    assert_explained([{**HEADER, "note": "by hand", "writes": "at once"}, *noted], tmp_path)
+    assert_explained([{**HEADER, "note": "scripted", "writes": "at once"}, *noted], tmp_path)
 
 
 def test_servers_may_have_numbers_for_names(tmp_path: Path) -> None:
@@ -171,7 +171,7 @@ def test_reports_name_servers_as_the_trace_does(names, shown: tuple[str, str, st
     assert dict(invalid_line.state)["voted_for"] == shown[2]
 
 
-# --- By hand: crashes
+# --- Scripted: crashes
 
 
 def test_a_server_comes_up_with_its_disk_and_nothing_else(tmp_path: Path) -> None:
@@ -256,7 +256,7 @@ def test_a_search_that_is_too_long_is_inconclusive(tmp_path: Path, monkeypatch: 
     assert result.invalid_line.line == 7
 
 
-# --- By hand: what no correct server does
+# --- Scripted: what no correct server does
 
 
 def test_two_votes_in_a_term(tmp_path: Path) -> None:
