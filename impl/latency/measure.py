@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from typing import Any
 
+from impl.host.events import Event, Propose, Read
 from impl.latency.methods import Method
 from impl.latency.minimum import Deployment
 from impl.simulation.cluster import Cluster
-from impl.simulation.events import Event, Propose, Read
 from impl.simulation.latency import MILLISECOND, Constant, Exponential, Latency
 from impl.simulation.machines import Request
 from impl.simulation.network import Link, Way
@@ -94,16 +94,14 @@ class Stopwatch:
         run.schedule(0, self._begin, self._host, None)
 
     def _begin(self, target: int, _: Any) -> None:
-        run, host, number = self._run, self._run.hosts[target], len(self.times)
+        run, number = self._run, len(self.times)
         self._began = run.now
         if self._reads:
             self._asked = b"%d" % number
-            host.read(self._asked)
-            run.happened(host, Read(target, self._asked))
+            run.handle(Read(target, self._asked))
         else:
             self._asked = Request(0, number + 1, "write", "key", (number,)).encode()
-            host.propose(self._asked)
-            run.happened(host, Propose(target, self._asked))
+            run.handle(Propose(target, self._asked))
 
     def __call__(self, event: Event) -> None:
         """An event has happened at a host."""

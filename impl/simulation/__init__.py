@@ -1,11 +1,8 @@
 """Simulated clusters: virtual time, network, disks, clocks, faults and clients. One seed gives one run.
 
-- A `Host` is a node with its disk and its state machine. It does exactly what the caller of a node must do. Its methods are the
-  events of a run: the simulation calls them in virtual time, tests call them directly. An observer gets a record of each
-  (`events.py`). One interface serves three protocols; for Single-Decree Paxos, the state machine is a register that is written
-  once, by compare-and-set.
-- A `Disk` is storage behind a queue of writes. A crash may leave any beginning of the queue on disk, and also of a single
-  write, such as an append of many entries.
+- The nodes run in the hosts of `impl/host`, on disks in memory. The simulation passes events to them in virtual time.
+  For Single-Decree Paxos, the state machine is a register that is written once, by compare-and-set.
+- A crash may leave any beginning of the queued writes on disk, and also of a single write, such as an append of many entries.
 - `simulation.py` is one queue of events, ordered by time, then by the order in which they were scheduled. Time is a whole
   number of microseconds, so sums are exact. Every node, the network, the disks, the clocks, the clients and the faults have
   random sources of their own. So a change in one does not shift the others.
@@ -23,7 +20,7 @@ A history is text in a format that `ionian linearize` reads.
 Also in this folder:
 
 - `cluster.py`, `workload.py`: what is simulated.
-- `network.py`, `disk.py`, `latency.py`: links, disks, and their distributions of times.
-- `host.py`, `raft_host.py`, `paxos_host.py`, `multi_paxos_host.py`: a node with its disk and state machine.
+- `network.py`, `latency.py`: links, and distributions of times.
+- `host.py`, `raft_host.py`, `paxos_host.py`, `multi_paxos_host.py`, `disk.py`, `events.py`: other names of `impl/host`.
 - `history.py`: what clients saw.
 """

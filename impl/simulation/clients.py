@@ -11,9 +11,9 @@ from random import Random
 from typing import Any, Protocol, TypeAlias
 
 from impl import multi_paxos, raft
-from impl.simulation.events import Event, Propose, Read
+from impl.host.events import Propose, Read
+from impl.host.host import Host
 from impl.simulation.history import Operation
-from impl.simulation.host import Host
 from impl.simulation.machines import Reply, Request
 from impl.simulation.workload import READS, Requests, Workload
 
@@ -30,8 +30,8 @@ class Run(Protocol):
     def schedule(self, delay: int, handler: Handler, target: int, detail: Any) -> None:
         """Call a handler after a delay."""
 
-    def happened(self, host: Host, event: Event) -> None:
-        """A client's request has changed a host."""
+    def work(self, host: Host) -> None:
+        """Let a host do the work that follows a client's request."""
 
 
 class Client:
@@ -142,14 +142,12 @@ class Clients:
         try:
             if request.operation in READS:
                 context = b"%d.%d.%d" % (request.client, request.sequence, attempt[1])
-                host.read(context)
+                host.handle(Read(target, context))
                 self._reads[target][context] = request
-                self._run.happened(host, Read(target, context))
             else:
-                command = request.encode()
-                host.propose(command)
+                host.handle(Propose(target, request.encode()))
                 self._commands[target][request.client] = request.sequence
-                self._run.happened(host, Propose(target, command))
+            self._run.work(host)
         except (raft.ProposalRefused, multi_paxos.ProposalRefused) as refusal:
             hint = (attempt, getattr(refusal, "leader", None))
             self._run.schedule(self.workload.link.draw(self._random), self._hear_refusal, request.client, hint)

@@ -8,13 +8,14 @@ from random import Random
 from typing import Any, Final, TypeAlias
 
 from impl import multi_paxos, paxos, raft
+from impl.host.events import FailureObserver, Observer
+from impl.host.host import Host, StateMachine
+from impl.host.multi_paxos_host import MultiPaxosHost
+from impl.host.paxos_host import PaxosHost
+from impl.host.raft_host import RaftHost
 from impl.raft import Tracer
-from impl.simulation.host import Host, StateMachine
 from impl.simulation.latency import MILLISECOND, Exponential, Latency
-from impl.simulation.multi_paxos_host import MultiPaxosHost
 from impl.simulation.network import Link, Way
-from impl.simulation.paxos_host import PaxosHost
-from impl.simulation.raft_host import RaftHost
 
 Machine: TypeAlias = Callable[[], StateMachine]
 PROTOCOLS: Final = ("raft", "multi-paxos", "paxos")
@@ -44,13 +45,22 @@ class Cluster:
         """The hosts."""
         return tuple(range(1, self.nodes + 1))
 
-    def hosts(self, seed: int, machine: Machine, tracer: Tracer | None = None) -> dict[int, Host]:
+    def hosts(
+        self,
+        seed: int,
+        machine: Machine,
+        tracer: Tracer | None = None,
+        observer: Observer | None = None,
+        on_failure: FailureObserver | None = None,
+    ) -> dict[int, Host]:
         """The hosts, running and empty.
 
         Args:
             seed: Each node has its own random source, derived from this seed.
             machine: Creates an empty state machine.
             tracer: Called with the events of every node. Only Raft supports it.
+            observer: Called after each event of a host.
+            on_failure: Called instead if the event raises an error.
 
         Raises:
             ValueError: The protocol is unknown, or does not support a tracer.
@@ -59,7 +69,11 @@ class Cluster:
             raise ValueError(f"unknown protocol {self.protocol!r}; the protocols are {', '.join(PROTOCOLS)}")
         if tracer is not None and self.protocol != "raft":
             raise ValueError(f"{self.protocol} has no trace events; leave tracer out, or use raft")
-        return {n: self._host(n, Random(f"node {n} of {seed}").randrange, machine, tracer) for n in self.ids}
+        hosts = {n: self._host(n, Random(f"node {n} of {seed}").randrange, machine, tracer) for n in self.ids}
+        for host in hosts.values():
+            host.observer = observer
+            host.on_failure = on_failure
+        return hosts
 
     def _host(self, n: int, random: Callable[[int], int], machine: Machine, tracer: Tracer | None) -> Host:
         if self.protocol == "raft":

@@ -1,60 +1,8 @@
-"""A host that runs Multi-Paxos."""
+"""Another name of `impl.host.multi_paxos_host`."""
 
-from __future__ import annotations
+import sys
 
-from collections.abc import Callable, Iterable, Iterator
+from impl.host import multi_paxos_host as _module
+from impl.host.multi_paxos_host import *  # noqa: F403  # for type checkers
 
-from impl.multi_paxos import Ballot, Config, MemoryStorage, Message, Node, Ready, Run
-from impl.simulation.disk import Disk
-from impl.simulation.host import CommandLog, LogHost, StateMachine
-
-
-class MultiPaxosHost(LogHost):
-    """A Multi-Paxos node, its disk and its state machine.
-
-    The state machine is not persisted. After a crash, it applies the whole log again.
-    """
-
-    node: Node | None
-    disk: Disk[MemoryStorage, Ready]
-    writing: Ready | None
-
-    def __init__(self, config: Config, random: Callable[[int], int], machine: Callable[[], StateMachine] = CommandLog) -> None:
-        super().__init__(config, random, machine, Disk(MemoryStorage(), MemoryStorage.write, _split))
-
-    def _make_node(self) -> Node:
-        """Duty 8: create the node from its storage, with an empty state machine."""
-        return Node(self.config, self._random, self.disk.storage)
-
-    def begin_write(self) -> list[Message]:
-        """Duties 1 to 3, first half."""
-        ready: Ready = self._up().ready()
-        self.writing = ready
-        if ready.votes or ready.max_bal is not None or ready.commit_index is not None:
-            self.disk.unsynced.append(ready)
-        return ready.messages
-
-    def must_sync(self) -> bool:
-        """Duty 2: ballots and votes must be synced before `messages_after_write` leave, but the commit index need not."""
-        ready = self.writing
-        return ready is not None and bool(ready.votes or ready.max_bal is not None)
-
-    def finish_write(self) -> list[Message]:
-        """Duties 1 to 4 and 9, second half."""
-        return self._end(self._written())
-
-
-def _split(ready: Ready) -> Iterator[Ready]:
-    """Split the writes of a Ready into the smallest ones, in the order of duty 1."""
-    if ready.max_bal is not None:
-        yield _write(max_bal=ready.max_bal)
-    for run in ready.votes:
-        for slot, command in enumerate(run.commands, run.first_slot):
-            yield _write(votes=[Run(run.ballot, slot, [command])])
-    if ready.commit_index is not None:
-        yield _write(commit_index=ready.commit_index)
-
-
-def _write(max_bal: Ballot | None = None, votes: Iterable[Run] = (), commit_index: int | None = None) -> Ready:
-    """A Ready with nothing but writes."""
-    return Ready(max_bal, [*votes], commit_index, [], [], None)
+sys.modules[__name__] = _module

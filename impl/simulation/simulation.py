@@ -8,19 +8,19 @@ from random import Random
 from typing import Any
 
 from impl import paxos, raft
+from impl.host.events import BeginWrite, Compact, Crash, Deliver, Event, FailureObserver, FinishWrite, Observer, ReportSnapshot, Restart, Tick, Transfer
+from impl.host.host import Host
+from impl.host.raft_host import RaftHost
 from impl.raft import Role, Tracer
 from impl.raft.messages import InstallSnapshot
 from impl.simulation import faults
 from impl.simulation.clients import Clients, Handler
 from impl.simulation.cluster import Cluster
-from impl.simulation.events import BeginWrite, Compact, Crash, Deliver, Event, FinishWrite, Observer, ReportSnapshot, Restart, Tick, Transfer
 from impl.simulation.faults import Fault, LastingFault
 from impl.simulation.history import Operation
-from impl.simulation.host import Host
 from impl.simulation.latency import MILLISECOND
 from impl.simulation.machines import Sessions
 from impl.simulation.network import Link, full_mesh
-from impl.simulation.raft_host import RaftHost
 from impl.simulation.workload import OBJECTS, READS, Workload
 
 _GLANCE = 100 * MILLISECOND
@@ -40,6 +40,7 @@ class Simulation:
         seed: Determines all random choices.
         observer: Called after each event of a host.
         tracer: Called with each event of a Raft node.
+        on_failure: Called with an event that raises an error, and this error. A refusal is one, too.
     """
 
     def __init__(
@@ -50,6 +51,7 @@ class Simulation:
         seed: int = 0,
         observer: Observer | None = None,
         tracer: Tracer | None = None,
+        on_failure: FailureObserver | None = None,
     ) -> None:
         self.cluster, self.seed = cluster, seed
         self.now = 0
@@ -61,7 +63,7 @@ class Simulation:
         self.refused: list[str] = []
         """Messages that hosts rejected because no correct node sends them: time, host and reason. Empty in a correct cluster."""
         model = OBJECTS[workload.object]
-        self.hosts: dict[int, Host] = cluster.hosts(seed, lambda: Sessions(model), tracer)
+        self.hosts: dict[int, Host] = cluster.hosts(seed, lambda: Sessions(model), tracer, observer, on_failure)
         self._observer = observer
         self._heap: list[tuple[int, int, Handler, int, Any]] = []
         self._scheduled = 0
@@ -128,8 +130,8 @@ class Simulation:
         self.schedule(self._ticks[target], self._tick, target, None)
         host = self.hosts[target]
         if host.node is not None:
-            host.tick()
-            self.happened(host, Tick(target))
+            host.handle(Tick(target))
+            self.work(host)
 
     def _deliver(self, target: int, message: Any) -> None:
         host = self.hosts[target]
@@ -137,38 +139,40 @@ class Simulation:
             self._lost(message)
             return
         try:
-            host.receive(message)
+            host.handle(Deliver(target, message))
         except (raft.MessageError, paxos.MessageError) as error:
             if self.strict:
                 raise
             self.refused.append(f"at {self.now} µs n{target} rejected {error}")
             return
-        if self._observer is not None:
-            self._observer(Deliver(target, message))
         if type(message) is InstallSnapshot:
             self.schedule(0, self._report, message.sender, (target, True))
-        self._work(host)
+        self.work(host)
 
     def _written(self, target: int, life: int) -> None:
         if self._lives[target] == life:
             host = self.hosts[target]
             self._finish(host)
-            self._work(host)
+            self.work(host)
+
+    def handle(self, event: Event) -> None:
+        """Make an event happen now, and let its host do the work that follows."""
+        host = self.hosts[event.host]
+        host.handle(event)
+        self.work(host)
 
     def happened(self, host: Host, event: Event) -> None:
-        """An event has changed a host."""
+        """The caller has changed a host by one of its methods, and not by `handle`."""
         if self._observer is not None:
             self._observer(event)
-        self._work(host)
+        self.work(host)
 
-    def _work(self, host: Host) -> None:
+    def work(self, host: Host) -> None:
         """Fulfil the caller's duties, as far as they take no time."""
         if host.completed or host.answered:
             self.clients.collect(host)
         while host.has_work():
-            sent = host.begin_write()
-            if self._observer is not None:
-                self._observer(BeginWrite(host.id, sent))
+            sent = host.handle(BeginWrite(host.id, []))
             if sent:
                 self._send(sent)
             if not host.must_sync():
@@ -182,9 +186,7 @@ class Simulation:
                 self.schedule(time, self._written, host.id, self._lives[host.id])
 
     def _finish(self, host: Host) -> None:
-        sent = host.finish_write()
-        if self._observer is not None:
-            self._observer(FinishWrite(host.id, sent))
+        sent = host.handle(FinishWrite(host.id, []))
         if sent:
             self._send(sent)
         if host.completed or host.answered:
@@ -210,8 +212,7 @@ class Simulation:
     def _report(self, target: int, transfer: tuple[int, bool]) -> None:
         host = self.hosts[target]
         if isinstance(host, RaftHost) and host.node is not None:
-            host.report_snapshot(*transfer)
-            self.happened(host, ReportSnapshot(target, *transfer))
+            self.handle(ReportSnapshot(target, *transfer))
 
     # --- Faults
 
@@ -229,11 +230,9 @@ class Simulation:
             case faults.Transfer(target=target):
                 for host in self.hosts.values():
                     if isinstance(host, RaftHost) and host.id != target and host.node is not None and host.node.role is Role.LEADER:
-                        host.transfer(target)
-                        self.happened(host, Transfer(host.id, target))
+                        self.handle(Transfer(host.id, target))
             case faults.Compact(host=n) if isinstance(found := self.hosts[n], RaftHost) and found.can_compact():
-                found.compact(found.applied_index)
-                self.happened(found, Compact(n, found.applied_index))
+                self.handle(Compact(n, found.applied_index))
 
     def _fault_ends(self, _: int, fault: LastingFault) -> None:
         self._lasting.remove(fault)
@@ -241,8 +240,7 @@ class Simulation:
         for n in fault.hosts if isinstance(fault, faults.Crash) else ():
             self._tearing.pop(n, None)
             if self.hosts[n].node is None:
-                self.hosts[n].restart()
-                self.happened(self.hosts[n], Restart(n))
+                self.handle(Restart(n))
 
     def _take_conditions(self) -> None:
         """Compute links, clocks and disks from the original ones and the present faults."""
@@ -269,8 +267,6 @@ class Simulation:
     def crash(self, host: int, surviving: int = 0) -> None:
         """Crash a host, unless it is down. Of the writes that are not synced, only the first `surviving` parts reach its disk."""
         if self.hosts[host].node is not None:
-            self.hosts[host].crash(surviving)
             self._lives[host] += 1
             self.clients.disconnect(host)
-            if self._observer is not None:
-                self._observer(Crash(host, surviving))
+            self.hosts[host].handle(Crash(host, surviving))

@@ -1,0 +1,38 @@
+"""Hosts: a node with its disk and its state machine. A host does the duties of a node's caller.
+
+Whoever runs a cluster turns timers, messages and finished writes into events, and passes them to
+`Host.handle`. The simulator does so in virtual time, and `conformance` in any order. So the host
+that is checked is the host that runs. It has no clock, thread or network of its own.
+
+    host = RaftHost(config, random, machine, disk=disk, observer=observer)
+    host.handle(Deliver(host.id, message))        # or Tick, Propose, Read, ...
+    while host.has_work():
+        send(host.handle(BeginWrite(host.id)))
+        ...                                       # the disk writes; other events may happen
+        send(host.handle(FinishWrite(host.id)))
+    ...                                           # empty host.completed and host.answered
+
+- `events.py`: the events, as records.
+- `host.py`: `handle`, and what all protocols share.
+- `raft_host.py`, `multi_paxos_host.py`, `paxos_host.py`: the duties for each protocol.
+- `disk.py`: what a host needs of a disk, and a disk in memory whose writes a crash can tear.
+"""
+
+from impl.host.disk import Disk, MemoryDisk
+from impl.host.host import CommandLog, Host, HostDown, LogHost, StateMachine
+from impl.host.multi_paxos_host import MultiPaxosHost
+from impl.host.paxos_host import PaxosHost
+from impl.host.raft_host import RaftHost
+
+__all__ = [
+    "CommandLog",
+    "Disk",
+    "Host",
+    "HostDown",
+    "LogHost",
+    "MemoryDisk",
+    "MultiPaxosHost",
+    "PaxosHost",
+    "RaftHost",
+    "StateMachine",
+]

@@ -1,0 +1,251 @@
+"""A host: a node with its disk and its state machine, behind one interface for all protocols."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable
+from typing import Any, Protocol
+
+from impl.host import events
+from impl.host.disk import Disk
+from impl.host.events import BeginWrite, Deliver, Event, FailureObserver, FinishWrite, Observer, Tick
+
+
+class HostDown(RuntimeError):
+    """A call to a host that has crashed and not restarted."""
+
+
+class StateMachine(Protocol):
+    """The object that a cluster replicates."""
+
+    def apply(self, command: bytes) -> Any:
+        """Execute a command, and return the reply to its client."""
+
+    def snapshot(self) -> bytes:
+        """The whole state."""
+
+    def restore(self, data: bytes) -> None:
+        """Replace the state with that of a snapshot."""
+
+
+class CommandLog:
+    """The simplest state machine: a list of all applied commands. Commands must not contain line breaks."""
+
+    def __init__(self) -> None:
+        self.commands: list[bytes] = []
+
+    def apply(self, command: bytes) -> int:
+        """Store a command, and return its number, from 1 on."""
+        self.commands.append(command)
+        return len(self.commands)
+
+    def snapshot(self) -> bytes:
+        """The commands, one on each line."""
+        return b"\n".join(self.commands)
+
+    def restore(self, data: bytes) -> None:
+        """Restore the commands of a snapshot."""
+        self.commands = data.split(b"\n") if data else []
+
+
+class Host(ABC):
+    """A node, its disk and its state machine. It fulfils the caller's duties exactly.
+
+    Every event enters by `handle`, which calls the method for its kind and tells the observer.
+    While the host is down, `node` is None, and every event except Restart raises HostDown.
+
+    Args:
+        config: The node's configuration.
+        random: The node's source of random integers. It continues after a crash.
+        machine: Creates an empty state machine.
+        disk: The disk, which survives a crash.
+        observer: Called after each event.
+        on_failure: Called instead if the event raises an error, be it only a node's refusal.
+    """
+
+    config: Any
+    node: Any
+    disk: Disk[Any, Any]
+    machine: Any
+    writing: Any
+    """The data for `finish_write`; None if no write is in progress."""
+
+    def __init__(
+        self,
+        config: Any,
+        random: Callable[[int], int],
+        machine: Callable[[], StateMachine],
+        disk: Disk[Any, Any],
+        observer: Observer | None = None,
+        on_failure: FailureObserver | None = None,
+    ) -> None:
+        self.observer = observer
+        self.on_failure = on_failure
+        self.id: int = config.id
+        self.config, self.disk = config, disk
+        self._random, self._machine = random, machine
+        self._begin()
+
+    def handle(self, event: Event) -> list[Any]:
+        """Make an event happen. Returns the messages to send; only the events of a write have any.
+
+        Raises:
+            HostDown: The host is down.
+            ValueError: The event is for another host, or not possible at this one.
+            Exception: Whatever the node, the disk or the state machine raises.
+        """
+        sent = []
+        try:
+            if event.host != self.id:
+                raise ValueError(f"the event is for n{event.host}, but this is n{self.id}")
+            if type(event) is BeginWrite:
+                sent = event.messages = self.begin_write()
+            elif type(event) is FinishWrite:
+                sent = event.messages = self.finish_write()
+            elif type(event) is Deliver:
+                self.receive(event.message)
+            elif type(event) is Tick:
+                self.tick()
+            else:
+                self._handle_other(event)
+        except Exception as error:
+            if self.on_failure is not None:
+                self.on_failure(event, error)
+            raise
+        if self.observer is not None:
+            self.observer(event)
+        return sent
+
+    def _handle_other(self, event: Event) -> None:
+        """The less frequent events. A subclass adds those of its protocol."""
+        if type(event) is events.Propose:
+            self.propose(event.command)
+        elif type(event) is events.Read:
+            self.read(event.context)
+        elif type(event) is events.Crash:
+            self.crash(event.surviving)
+        elif type(event) is events.Restart:
+            self.restart()
+        else:
+            raise ValueError(f"a {type(self).__name__} has no event {type(event).__name__}")
+
+    def _begin(self) -> None:
+        """Start from the disk, with an empty state machine."""
+        self.node, self.machine, self.writing = self._make_node(), self._machine(), None
+        self.completed: list[tuple[bytes, Any]] = []
+        """Applied commands with the state machine's replies, until the caller collects them."""
+        self.answered: list[bytes] = []
+        """The contexts of reads that the state machine may answer now, until the caller collects them."""
+        self._reads: list[Any] = []
+        """Reads that must still wait."""
+
+    @abstractmethod
+    def _make_node(self) -> Any:
+        """Create the node from the disk."""
+
+    def has_work(self) -> bool:
+        """Whether `begin_write` would have anything to do."""
+        return self.node is not None and bool(self.node.has_ready())
+
+    def tick(self) -> None:
+        """One unit of the host's own time passes."""
+        self._up().tick()
+
+    def receive(self, message: Any) -> None:
+        """A message arrives. Raises the node's own MessageError if no correct node sends it."""
+        self._up().step(message)
+
+    def propose(self, command: bytes) -> None:
+        """A client's command arrives. Raises the node's own error if the node rejects it."""
+        self._up().propose(command)
+
+    def read(self, context: bytes) -> None:
+        """A client's read arrives. Its context appears in `answered` when the state machine may answer it."""
+        self._up().read(context)
+
+    @abstractmethod
+    def begin_write(self) -> list[Any]:
+        """Take a Ready and queue its writes. Returns the messages that leave at once."""
+
+    def must_sync(self) -> bool:
+        """Whether the write that `begin_write` has started takes the time of a disk."""
+        return self.disk.has_unsynced()
+
+    @abstractmethod
+    def finish_write(self) -> list[Any]:
+        """The writes are synced: apply committed commands, and confirm the Ready. Returns the messages that had to wait for this."""
+
+    def crash(self, surviving: int = 0) -> None:
+        """Lose everything except the disk. The first `surviving` parts of the unsynced writes are finished."""
+        self._up()
+        self.node = self.writing = None
+        self.disk.crash(surviving)
+
+    def restart(self) -> None:
+        """Start again from the disk. Raises ValueError if the host is running."""
+        self._require_down()
+        self._begin()
+
+    def _require_down(self) -> None:
+        if self.node is not None:
+            raise ValueError(f"n{self.id} is up; crash it first")
+
+    def _up(self) -> Any:
+        """The node. Raises HostDown if the host is down."""
+        if self.node is None:
+            raise HostDown(f"n{self.id} is down; restart it first")
+        return self.node
+
+    def _written(self) -> Any:
+        """The data of the present write, which is now on the disk. Raises ValueError if there is none."""
+        self._up()
+        written, self.writing = self.writing, None
+        if written is None:
+            raise ValueError(f"n{self.id} has no write under way; call begin_write first")
+        try:
+            self.disk.sync()
+        except Exception:
+            self.crash()  # nobody knows what is on the disk now, so the node must say no more
+            raise
+        return written
+
+
+class LogHost(Host):
+    """A host whose node replicates a log of commands."""
+
+    def _begin(self) -> None:
+        super()._begin()
+        self.applied_index = 0
+        """The index of the last entry that the state machine has applied."""
+        self.proposed_index: int | None = None
+        """The index of the last command that the node accepted; None if it forwarded that one."""
+
+    def _handle_other(self, event: Event) -> None:
+        if type(event) is events.ProposeBatch:
+            self.propose_batch(event.commands)
+        else:
+            super()._handle_other(event)
+
+    def propose(self, command: bytes) -> None:
+        """A client's command arrives. Raises the node's own error if the node rejects it."""
+        self.proposed_index = self._up().propose(command)
+
+    def propose_batch(self, commands: list[bytes]) -> None:
+        """Several commands arrive. The node accepts all or none."""
+        self.proposed_index = self._up().propose_batch(commands)
+
+    def _end(self, ready: Any) -> list[Any]:
+        """The Ready is written: apply its committed commands, answer the reads that waited for them, and confirm it."""
+        if ready.committed is not None:
+            machine, completed = self.machine, self.completed
+            for command in ready.committed.commands:
+                if command:  # empty commands belong to the protocol
+                    completed.append((command, machine.apply(command)))
+            self.applied_index += len(ready.committed.commands)
+        if reads := self._reads + ready.read_states:
+            applied = self.applied_index
+            self.answered += [read.context for read in reads if read.read_index <= applied]
+            self._reads = [read for read in reads if read.read_index > applied]
+        self.node.advance()
+        messages: list[Any] = ready.messages_after_write
+        return messages

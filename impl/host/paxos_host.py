@@ -1,0 +1,149 @@
+"""A host that runs Single-Decree Paxos in all roles."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import TypeAlias
+
+from impl.host import events
+from impl.host.disk import Disk, MemoryDisk
+from impl.host.host import CommandLog, Host, StateMachine
+from impl.paxos import Accept, Accepted, Acceptor, AcceptorState, Config, Learner, Message, Phase, Prepare, Proposer, ProposerState
+from impl.paxos.machine import Ready
+
+Write: TypeAlias = AcceptorState | ProposerState
+
+
+@dataclass(slots=True)
+class PaxosStorage:
+    """The persisted state of a node that is acceptor and proposer."""
+
+    acceptor: AcceptorState
+    proposer: ProposerState
+
+
+@dataclass(slots=True)
+class PaxosNode:
+    """The three state machines of a node."""
+
+    acceptor: Acceptor
+    proposer: Proposer
+    learner: Learner
+
+    def step(self, message: Message) -> None:
+        """Duty 5: give the message to each state machine that accepts its kind."""
+        if isinstance(message, Accepted):
+            self.learner.step(message)
+        (self.acceptor if isinstance(message, Prepare | Accept) else self.proposer).step(message)
+
+    def has_ready(self) -> bool:
+        """Whether a state machine has any work."""
+        return self.acceptor.has_ready() or self.proposer.has_ready()
+
+    @property
+    def chosen(self) -> bytes | None:
+        """The chosen value; None until the node knows it."""
+        known = self.learner.chosen or self.proposer.chosen
+        return known.value if known else None
+
+
+class PaxosHost(Host):
+    """The Paxos state machines of a node, its disk, and an object to which the chosen command is applied.
+
+    Single-Decree Paxos chooses one command. To replicate an object, all clients propose a compare-and-set of its initial value. The chosen one
+    succeeds and all others fail, on every host. So a host that knows the chosen command applies it. Then it applies its own
+    clients' commands, which change nothing more.
+    """
+
+    config: Config
+    node: PaxosNode | None
+    disk: Disk[PaxosStorage, Write]
+    writing: list[tuple[Acceptor | Proposer, list[Message]]] | None
+
+    def __init__(
+        self,
+        config: Config,
+        random: Callable[[int], int],
+        machine: Callable[[], StateMachine] = CommandLog,
+        *,
+        disk: Disk[PaxosStorage, Write] | None = None,
+        observer: events.Observer | None = None,
+        on_failure: events.FailureObserver | None = None,
+    ) -> None:
+        if disk is None:
+            disk = MemoryDisk(PaxosStorage(AcceptorState(), ProposerState()), _put, lambda s: [s])
+        super().__init__(config, random, machine, disk, observer, on_failure)
+
+    def _make_node(self) -> PaxosNode:
+        """Duty 3: create the state machines from their persisted state."""
+        storage = self.disk.storage
+        return PaxosNode(Acceptor(self.config, storage.acceptor), Proposer(self.config, self._random, storage.proposer), Learner(self.config))
+
+    def _begin(self) -> None:
+        super()._begin()
+        self._proposed: list[bytes] = []
+        self._decided = False
+
+    def has_work(self) -> bool:
+        """Whether `begin_write` would have anything to do. False during a write."""
+        return self.writing is None and super().has_work()
+
+    def tick(self) -> None:
+        """One unit of the host's own time passes."""
+        self._up().proposer.tick()
+
+    def receive(self, message: Message) -> None:
+        """A message arrives."""
+        super().receive(message)
+        self._answer()
+
+    def propose(self, command: bytes) -> None:
+        """A client's command arrives. If the proposer is busy with another one, the client waits until it is known which command is chosen."""
+        node: PaxosNode = self._up()
+        self._proposed.append(command)
+        self._answer()
+        if node.chosen is None and node.proposer.phase is Phase.IDLE:
+            node.proposer.propose(command)
+
+    def read(self, context: bytes) -> None:
+        """A client's read arrives. It is answered once the node knows the chosen command."""
+        self._reads.append(context)
+        self._answer()
+
+    def begin_write(self) -> list[Message]:
+        """Duties 1 and 2, first half. No message may leave before the write."""
+        node: PaxosNode = self._up()
+        self.writing = []
+        for machine in (node.acceptor, node.proposer):
+            if machine.has_ready():
+                ready: Ready[AcceptorState] | Ready[ProposerState] = machine.ready()
+                if ready.state is not None:
+                    self.disk.write(ready.state)
+                self.writing.append((machine, ready.messages))
+        return []
+
+    def finish_write(self) -> list[Message]:
+        """Duties 1 and 2, second half."""
+        done: list[tuple[Acceptor | Proposer, list[Message]]] = self._written()
+        for machine, _ in done:
+            machine.advance()
+        return [message for _, messages in done for message in messages]
+
+    def _answer(self) -> None:
+        """Answer the waiting clients, if the node knows the chosen command."""
+        if (chosen := self._up().chosen) is None:
+            return
+        if not self._decided:
+            self._decided = True
+            self.completed.append((chosen, self.machine.apply(chosen)))
+        self.completed += [(command, self.machine.apply(command)) for command in self._proposed]
+        self.answered += self._reads
+        self._proposed, self._reads = [], []
+
+
+def _put(storage: PaxosStorage, write: Write) -> None:
+    if isinstance(write, AcceptorState):
+        storage.acceptor = write
+    else:
+        storage.proposer = write
