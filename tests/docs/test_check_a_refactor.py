@@ -26,7 +26,7 @@ def ionian(tmp_path):
 
     def refactored(change, arguments):
         shutil.copytree(REPOSITORY / "impl", tmp_path / "impl", ignore=shutil.ignore_patterns("__pycache__"), dirs_exist_ok=True)
-        file = tmp_path / "impl" / "raft" / "replication.py"
+        file = tmp_path / "impl" / "raft" / "quorum.py"
         before, after = ("".join(line[1:] + "\n" for line in change.splitlines() if line[0] == sign) for sign in "-+")
         source = file.read_text()
         assert source.count(before) == 1, "the document shows the present code"
