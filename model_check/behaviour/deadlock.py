@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from model_check.behaviour.edge import needs_larger_scope, with_room
 from model_check.behaviour.evaluation import DEADLOCK, attempts, may_end
 from model_check.behaviour.explain import Explanation, shown_place
 from model_check.behaviour.refusal import refusal
@@ -11,7 +12,15 @@ from spec.language.errors import LeavesScope
 
 def is_deadlock(protocol: Protocol, state: State) -> bool:
     """Whether no step is possible in a state, not even in a larger scope, and the spec does not say that it may end there."""
-    return not may_end(protocol, state) and not any(isinstance(after, (State, LeavesScope)) for _, after in attempts(protocol, state))
+    if may_end(protocol, state):
+        return False
+    leaving = set()
+    for step, after in attempts(protocol, state):
+        if isinstance(after, State):
+            return False
+        if isinstance(after, LeavesScope):
+            leaving.add(step.action)
+    return not any(needs_larger_scope(protocol, state, name) for name in leaving)
 
 
 def explain_deadlock(protocol: Protocol, state: State) -> Explanation:
@@ -23,7 +32,7 @@ def explain_deadlock(protocol: Protocol, state: State) -> Explanation:
 
 def _need(protocol: Protocol, state: State, action: ir.Action) -> tuple[str, str]:
     """A step of an action, and what it needs. Of several steps, the one that gets furthest in the text."""
-    refusals = [refusal(protocol, state, step) for step in protocol.choices(action, state)]
+    refusals = [refusal(with_room(protocol, state, step), state, step) for step in protocol.choices(action, state)]
     if not refusals:
         # Only a set of the state can be empty.
         sets = [b for b in action.parameters if isinstance(b.domain, ir.SetDomain) and isinstance(b.domain.set, ir.Read)]

@@ -25,11 +25,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
+from model_check.behaviour.deadlock import is_deadlock
 from model_check.behaviour.effects import writes
-from model_check.behaviour.evaluation import DEADLOCK, attempts, guarded
+from model_check.behaviour.evaluation import DEADLOCK, guarded
 from model_check.behaviour.trace import Origin, Trace
 from spec.language import Protocol, State, Step, ir
-from spec.language.errors import LeavesScope
 from spec.language.source import Source
 
 
@@ -89,7 +89,7 @@ def with_history(protocol: Protocol, trace: Trace, prefix: Trace | None = None) 
         if after is None:
             return None
         steps.append((step, state := after))
-    if trace.violates == DEADLOCK and any(isinstance(reason, LeavesScope) for _, reason in attempts(protocol, state)):
+    if trace.violates == DEADLOCK and not is_deadlock(protocol, state):
         return None  # an update of the history stands before the guard that fails
     return Trace(Origin.of(protocol), prefix.initial, tuple(steps), trace.violates, loop)
 

@@ -7,6 +7,7 @@ elements first appear in their order.
 
 from __future__ import annotations
 
+from model_check.behaviour.edge import depends_on_names
 from model_check.bounded.circuit import FALSE, TRUE, Literal
 from model_check.bounded.steps import Encoder, Move
 from model_check.bounded.values import Element, Value
@@ -22,6 +23,8 @@ class Precedence:
         self.encoder, self.circuit = encoder, encoder.circuit
         protocol = encoder.protocol
         self.used: dict[Type, list[Literal]] = {}
+        if depends_on_names(protocol.ir.init, *protocol.ir.actions):
+            return
         for name, sort in protocol.sort_names().items():
             size = protocol.scope.sizes[name]
             system = protocol.quorum_systems.get(name)

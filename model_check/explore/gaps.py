@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from model_check.behaviour.edge import sorts_passed
 from model_check.behaviour.trace import scope_option
 from model_check.explore.check import Result
-from spec.language import ir
 from spec.language.protocol import sort_option
-from spec.language.types import SeqType, SortType
 
 
 @dataclass(frozen=True)
@@ -40,6 +39,4 @@ def _options(result: Result, actions: set[str]) -> tuple[str, ...]:
     if result.origin.protocol is None:
         return ()
     nodes = [a for a in result.origin.protocol.ir.actions if a.name in actions]
-    types = [node.type for node in ir.leaving_scope(*nodes)]
-    sorts = [t.index if isinstance(t, SeqType) else t for t in types]
-    return tuple(sorted({scope_option(sort_option(s.name)) for s in sorts if isinstance(s, SortType)}))
+    return tuple(sorted({scope_option(sort_option(s.name)) for s in sorts_passed(*nodes)}))

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields, is_dataclass
 from typing import Any
 
+from model_check.behaviour.deadlock import is_deadlock
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, abstraction, attempts, guarded, may_end, successors, well_typed
 from model_check.explore import memory
 from model_check.explore.contract import ActionCoverage, Options, Outcome, Progress, Violation, end_after, ending_in_order
@@ -258,7 +259,7 @@ class _Search:
         """Count or report a state without steps, unless the spec says that the protocol may end there."""
         if not self.options.deadlock or may_end(self.protocol, node.state):
             return
-        if self.leaves_scope:
+        if self.leaves_scope and not is_deadlock(self.protocol, node.state):
             self.outcome.scope_ends += 1
         else:
             self.violated(DEADLOCK, node)

@@ -55,6 +55,8 @@ the slice may need, and ends as INCONCLUSIVE if that is too much.
 Also in this folder:
 
 - `values.py`, `expressions.py`, `actions.py`, `emitter.py`: write the code for operators, binders and statements.
+- `ranges.py`: shows that no number overflows, and that no index lies beyond a table.
+- `doubtful_ends.py`: the states in which CPython tells a deadlock from an end of the scope.
 - `symmetry.py`, `dead_messages.py`, `refinement.py`: write the code for reductions and mappings.
 - `runtime.py`, `engine.py`, `chunks.py`: hashing, the table of fingerprints, and the stored states.
 - `cache.py`: machine code on disk (`behaviour/cache_folder.py` says where).

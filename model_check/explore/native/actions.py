@@ -10,6 +10,7 @@ from model_check.explore.native.emitter import Row, Writer
 from model_check.explore.native.expressions import Translator
 from model_check.explore.native.kernel import FULL, POSITION, ROWS, WORDS
 from model_check.explore.native.layout import WORD_BITS, Slot
+from model_check.explore.native.ranges import check_ranges
 from spec.language import ir
 from spec.language.errors import short_path
 from spec.language.types import INT, MapType, SetType
@@ -33,6 +34,7 @@ def write_actions(writer: Writer, prefix: str, fairness: Fairness | None = None)
     With `fairness`, they also write what the graph for liveness needs (`kernel.py`).
     """
     actions = writer.layout.protocol.ir.actions
+    check_ranges(writer.layout, actions)
     for number, act in enumerate(actions):
         define(writer, f"{prefix}act_{number}_{act.name}{_STEP_SIGNATURE}")
         mark = len(writer.lines)

@@ -10,6 +10,9 @@ from model_check.explore.native.layout import Layout
 from spec.language import ir
 from spec.language.types import Type
 
+SWITCHES = 62
+"""The number of rules, properties or constraints that a mask chooses at run time. The next bit asks for deadlocks."""
+
 
 @dataclass(frozen=True)
 class Row:
@@ -27,6 +30,8 @@ class Writer:
         self.layout = layout
         self.lines: list[str] = []
         self.tables: dict[str, list[int]] = {}
+        self.field_masks: dict[tuple[Type, str], str] = {}
+        """The name of the table for each field of a record. Two records may have one name."""
         self.places: list[ir.Place] = []
         """The places of expressions that may have no value."""
         self.depth = 1
@@ -93,9 +98,15 @@ class Writer:
         return f"{stem}{self._fresh}"
 
     def table(self, name: str, values: list[int]) -> str:
-        """Define a constant array of the program. Tables with equal names have equal values."""
-        self.tables.setdefault(name, values)
+        """Define a constant array of the program. Returns its name, which is longer if another table has this one."""
+        while self.tables.setdefault(name, values) != values:
+            name += "_"
         return name
+
+
+def switch(mask: int | str, number: int, on: bool) -> str:
+    """Source of the test whether a bit is set in a mask of the notes. Beyond the bits of a word, the answer is compiled in."""
+    return f"notes[{mask}] & {1 << number} != 0" if number < SWITCHES else str(on)
 
 
 def bits(source: str, shift: int | str, width: int) -> str:

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import mmap
 import sys
-from collections.abc import Callable, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from typing import Any
 
 import numpy as np
 import numpy.typing as npt
 
+from model_check.behaviour.evaluation import well_typed
 from model_check.behaviour.fairness import Fairness
 from model_check.behaviour.progress import doing
 from model_check.explore import interpreter, memory
@@ -19,8 +20,11 @@ from model_check.explore.contract import ActionCoverage, NotCompilable, Options
 from model_check.explore.native import kernel
 from model_check.explore.native.codegen import Program
 from model_check.explore.native.compiler import Compiled
+from model_check.explore.native.doubtful_ends import MARK_WORDS
+from model_check.explore.native.emitter import SWITCHES
 from model_check.explore.native.layout import Layout
 from spec.language import IonianError, Protocol, State
+from spec.language.errors import short_path
 
 Words = npt.NDArray[np.int64]
 Prints = npt.NDArray[np.unsignedinteger[Any]]
@@ -30,6 +34,17 @@ PROGRESS_SECONDS = 0.5
 FIRST_SLICE = 16
 PIECE = 1 << 20
 """The number of places that move into a larger table before their memory goes back to the system."""
+
+
+@contextmanager
+def generating() -> Iterator[None]:
+    """Turn any failure to generate or compile code into NotCompilable, so that the interpreter answers."""
+    try:
+        yield
+    except (IonianError, MemoryError):
+        raise
+    except Exception as error:
+        raise NotCompilable(f"the native engine cannot compile this spec ({type(error).__name__})") from error
 
 
 class Engine:
@@ -43,35 +58,37 @@ class Engine:
 
     def __init__(self, protocol: Protocol, options: Options, fairness: Fairness | None = None) -> None:
         self.protocol, self.options = protocol, options
-        self.layout = Layout(protocol)
-        self.program = Program(self.layout, options, self.wide, fairness)
-        self.code = Compiled(self.program.source)
+        with generating():
+            self.layout = Layout(protocol)
+            self.program = Program(self.layout, options, self.wide, fairness)
+            self.code = Compiled(self.program.source)
         self.actions = [a.name for a in protocol.ir.actions]
         self.masks = (*self._masks(), *self.program.fates)
         self.memory_limit = memory.limit_of(options.max_memory)
 
     def compile(self, loops: Callable[[], object]) -> None:
         """Run the loops once on empty input, so that the search begins with machine code."""
-        with doing(f"compiling {self.protocol.ir.name}"):
+        with doing(f"compiling {self.protocol.ir.name}"), generating():
             loops()
 
     def _masks(self) -> tuple[int, ...]:
         """Bit masks of the rules removed, and of the state properties, step properties and constraints wanted. Bits are numbers in the program."""
 
         def mask(names: list[str], wanted: Callable[[str], bool]) -> int:
-            return sum(1 << i for i, name in enumerate(names) if wanted(name))
+            return sum(1 << i for i, name in enumerate(names[:SWITCHES]) if wanted(name))
 
         chosen = self.options.properties
         return (
             mask([rule for rule, _ in self.protocol.ir.rules], lambda r: r in self.protocol.without),
-            mask(self.program.state_names, lambda p: chosen is None or p in chosen) | self.options.deadlock << len(self.program.state_names),
+            mask(self.program.state_names, lambda p: chosen is None or p in chosen) | self.options.deadlock << SWITCHES,
             mask([p.name for p in self.program.action_properties], lambda p: chosen is None or p in chosen),
             mask([c.name for c in self.program.constraints], lambda c: c in self.options.constraints),
         )
 
     def notes_of_its_own(self) -> Words:
         """New notes for a worker."""
-        return np.zeros(kernel.REMOVED_RULES + len(self.masks), np.int64)
+        marks = MARK_WORDS if self.program.doubtful else 0
+        return np.zeros(kernel.REMOVED_RULES + len(self.masks) + marks, np.int64)
 
     def tries_of_its_own(self) -> Words:
         """New counts of argument tuples for a worker, with room for what `kernel.py` notes after them."""
@@ -80,11 +97,13 @@ class Engine:
     def clear(self, notes: Words) -> None:
         """Reset the notes before a run of the loops."""
         notes[:] = 0
-        notes[kernel.REMOVED_RULES :] = self.masks
+        notes[kernel.REMOVED_RULES :][: len(self.masks)] = self.masks
         notes[[kernel.STEP_BAD, kernel.STATE_BAD]] = kernel.NONE
 
     def rows_of(self, states: Sequence[State]) -> tuple[Words, Words]:
         """The states' rows in one array, and their offsets (one more than states)."""
+        if not all(well_typed(self.protocol, state) for state in states):
+            raise NotCompilable("a first state has a value outside the scope")
         rows = [self.layout.pack(s) for s in states]
         return np.array([w for r in rows for w in r], np.int64), np.cumsum([0, *map(len, rows)], dtype=np.int64)
 
@@ -111,15 +130,13 @@ class Engine:
 
     def interpret(self, states: tuple[State, ...], depth: int) -> None:
         """Run the interpreter from some states. It raises SpecError at the first expression without a value."""
-        plain = replace(self.options, start=states, max_depth=depth, symmetry=False, refinement=None, max_memory=None, progress=None)
+        plain = replace(self.options, start=states, max_depth=depth, symmetry=False, max_memory=None, progress=None)
         interpreter.explore(self.protocol, plain)
 
     def undefined(self, notes: Words, state: State) -> IonianError:
         """The error for an expression without a value that CPython did not find."""
         place = self.program.places[int(notes[kernel.UNDEFINED]) - 1]
-        return IonianError(
-            f"{place}: an expression has no value here (a read past the end, or a field of None) in or after the state\n{state!r}\nguard it with a test"
-        )
+        return NotCompilable(f"{short_path(str(place))}: the native engine finds no value here, but CPython does")
 
     def witnesses(self, reached: Words) -> dict[str, int | None]:
         """The least depth at which each witness was reached, by name."""
@@ -241,7 +258,8 @@ def doubled(array: npt.NDArray[Any]) -> npt.NDArray[Any]:
 
 def source(protocol: Protocol, symmetry: bool = False, eager: bool = False) -> str:
     """The generated program of a search, as `--print-code` shows it."""
-    return Program(Layout(protocol), Options(symmetry=symmetry, eager=eager)).source
+    with generating():
+        return Program(Layout(protocol), Options(symmetry=symmetry, eager=eager)).source
 
 
 def _pages(size: int) -> mmap.mmap:

@@ -8,6 +8,7 @@ from contextlib import AbstractContextManager, contextmanager
 
 from model_check.explore.native.emitter import bits, identifier
 from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS
+from model_check.explore.native.ranges import beyond_scope
 from model_check.explore.native.rewrites import ByField, by_field, negation
 from model_check.explore.native.values import Values
 from spec.language import ir
@@ -49,7 +50,9 @@ class Translator(Values):
             # As "not any not": so there is only one form to translate and to make fast.
             negated = ir.Quantifier(type=BOOL, operator="any", binders=e.binders, body=negation(e.body), place=e.place)
             return f"(not {self._Quantifier(negated)})"
-        if len(e.binders) == 1 and self._in_masks(e.binders[0].domain) and (tests := by_field(e.binders[0], e.body)):
+        tests = by_field(e.binders[0], e.body) if len(e.binders) == 1 and self._in_masks(e.binders[0].domain) else None
+        # The tables have no row for an element beyond the scope.
+        if tests and not any(beyond_scope(self.layout, wanted) for _, wanted in tests.given):
             return self._any_by_field(tests)
         name = self.writer.local("False", "b")
         with self.over(e.binders, name):
@@ -105,13 +108,13 @@ class Translator(Values):
         shift, field_type = self.layout.field_shift(type_, field)
         count, members = self.layout.values(field_type), self.layout.values(type_)
         name = f"WITH_{identifier(type_)}_{field}"
-        if name not in self.writer.tables:
+        if (type_, field) not in self.writer.field_masks:
             rows = [0] * (count * words)
             for member in range(members):
                 code = self.layout.unrank(type_, member) >> shift & (1 << self.layout.width(field_type)) - 1
                 rows[self.layout.rank(field_type, code) * words + member // WORD_BITS] |= 1 << member % WORD_BITS
-            self.writer.table(name, rows)
-        return name
+            self.writer.field_masks[type_, field] = self.writer.table(name, rows)
+        return self.writer.field_masks[type_, field]
 
     def _First(self, e: ir.First) -> str:
         name = self.writer.local("0", "first")

@@ -203,6 +203,8 @@ class Layout:
         shared: list[Slot] = []
         for slot in map(self._slot, self.protocol.ir.variables):
             if slot.form == "tail":
+                if len(self.tagged) == WORD_BITS - 1:
+                    raise self._too_large(f"it has more than {WORD_BITS - 1} large sets")
                 # Tags begin at 1: the hash of a tail is a sum, so the word 0 would not change it.
                 self.slots[slot.variable.name] = replace(slot, tag=len(self.tagged) + 1)
             elif slot.width * slot.count > WORD_BITS:

@@ -12,6 +12,7 @@ from model_check.explore.native.actions import BEFORE, define, write_actions
 from model_check.explore.native.emitter import Writer
 from model_check.explore.native.expressions import Translator
 from model_check.explore.native.layout import WORD_BITS, Layout, Slot
+from model_check.explore.native.ranges import check_ranges
 from spec.language import ir
 from spec.language.errors import short_path
 
@@ -30,7 +31,7 @@ _ALLOWED = """    A = np.empty({row}, np.int64)
     counts = np.zeros(NOTES, np.int64)
     tried = np.zeros({tries}, np.int64)
     abs_successors(A, 0, x, np.uint64(0), 0, D, DO, DT, DM, counts, tried)
-    if counts[FULL] != 0:
+    if counts[FULL] != 0 or counts[UNDEFINED] != 0:
         notes[UNDEFINED] = {place}
     for k in range(counts[ROWS]):
         if same_rows(D, DO[k], DO[k + 1] - DO[k], B, 0, {fixed} + y):
@@ -42,9 +43,10 @@ def write_refinement(writer: Writer, abstract: Layout, refinement: ir.Refinement
     """Write the abstract protocol's actions, `image` and `allowed_by_mapping`."""
     inner = Writer(abstract)
     inner.places = writer.places
+    inner.tables = writer.tables
+    check_ranges(writer.layout, (value for _, value in refinement.assignments))
     write_actions(inner, "abs_")
     writer.lines += inner.lines
-    writer.tables.update(inner.tables)
     define(writer, "image(S, o, n, A, notes)")
     writer.line(f"for j in range({abstract.fixed_words}):")
     writer.line("    A[j] = 0")
@@ -73,10 +75,12 @@ class _Image(Translator):
         elif isinstance(value, ir.MapComprehension):
             with self.over(value.binders):
                 self._put(slot, [self.names[b.name] for b in value.binders], self.code(value.value))
-        elif slot.variable.keys and isinstance(value, ir.Read):
-            binders = tuple(ir.Binder(f"key{i}", sort, ir.SortDomain(sort)) for i, sort in enumerate(slot.variable.keys))
+        elif slot.variable.keys:
+            binders = tuple(ir.Binder(self.writer.fresh("_key"), sort, ir.SortDomain(sort)) for sort in slot.variable.keys)
             keys = tuple(ir.Name(type=b.type, name=b.name) for b in binders)
-            entry = ir.Read(type=slot.variable.value_type, variable=value.variable, keys=keys, place=value.place)
+            entry: ir.Expr = ir.Entry(type=slot.variable.value_type, map=value, keys=keys)
+            if isinstance(value, ir.Read) and not value.keys:
+                entry = ir.Read(type=entry.type, variable=value.variable, keys=keys, place=value.place)
             with self.over(binders):
                 self._put(slot, [self.names[b.name] for b in binders], self.code(entry))
         else:
@@ -92,6 +96,8 @@ class _Image(Translator):
         with self.over(value.binders):
             element = self._named(value.element)
             if slot.form == "tail":
+                # The row is full. The interpreter finds a value here, and so takes over.
+                self._undefined_if(f"x >= {MOST_WORDS}", value.place, "return x")
                 self.writer.line(f"x, total = tail_insert(A, {self.abstract.fixed_words}, x, {self.tagged(slot, element)}, total)")
             else:
                 self.writer.line(f"{element} = {self.rank(slot.member, element)}")

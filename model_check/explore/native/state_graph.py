@@ -12,7 +12,7 @@ from model_check.explore.contract import NotCompilable, Options
 from model_check.explore.liveness.graph import Graph, temporal
 from model_check.explore.native import kernel
 from model_check.explore.native.chunks import Chunk, Positions
-from model_check.explore.native.engine import Prints, Words
+from model_check.explore.native.engine import Prints, Words, generating
 from model_check.explore.native.explorer import Buffers, Explorer
 from spec.language import Protocol, State
 
@@ -52,7 +52,8 @@ class GraphExplorer(Explorer):
         """The fingerprints of some states, and their rows of `Graph.truth`."""
         prints, truth, notes = np.zeros(chunk.count, np.uint64), np.zeros((chunk.count, len(self.instances)), np.uint8), self.notes_of_its_own()
         self.clear(notes)
-        self.code.describe(chunk.rows, chunk.offsets, prints, truth.reshape(-1), notes)
+        with generating():
+            self.code.describe(chunk.rows, chunk.offsets, prints, truth.reshape(-1), notes)
         if notes[kernel.UNDEFINED] and self.without_value is None:
             self.without_value = notes, self.state_of(chunk.between(notes[kernel.NEXT_PARENT], notes[kernel.NEXT_PARENT] + 1).rows)
         return prints, truth

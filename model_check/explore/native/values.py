@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from model_check.explore.contract import NotCompilable
-from model_check.explore.native.emitter import Row, Writer, bits, identifier
+from model_check.explore.native.emitter import Row, Writer, bits, identifier, switch
 from model_check.explore.native.kernel import REMOVED_RULES, UNDEFINED
 from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS, Slot
-from spec.language import ScopeError, ir
+from spec.language import ir
 from spec.language.errors import short_path
 from spec.language.types import BOOL, IntType, KeyType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
 
@@ -61,8 +61,6 @@ class Values:
             return "0"
         if isinstance(e.type, IntType):
             return f"({e.value})" if e.value < 0 else str(e.value)
-        if isinstance(e.type, SortType) and int(e.value) >= max(WORD_BITS, self.layout.size(e.type)):
-            raise ScopeError(f"{e.place}: {e.type} {e.value} lies outside {self.layout.protocol.scope}")
         return str(e.value) if e.type == BOOL else str(int(e.value))
 
     def _Name(self, e: ir.Name) -> str:
@@ -74,7 +72,7 @@ class Values:
     def in_force(self, rule: str) -> str:
         """Source of the test that a rule has not been removed: a bit of the mask in the notes."""
         number = [name for name, _ in self.layout.protocol.ir.rules].index(rule)
-        return f"(notes[{REMOVED_RULES}] & {1 << number} == 0)"
+        return f"(not {switch(REMOVED_RULES, number, rule in self.layout.protocol.without)})"
 
     def _Some(self, e: ir.Some) -> str:
         return f"(1 + {self.code(e.value)})"
@@ -317,8 +315,21 @@ class Values:
         slot, row = self.layout.slots[e.variable], self.row(e)
         if slot.form != "fields":
             raise NotCompilable(f"{short_path(str(e.place))}: `{e.variable}` has too many possible members for the native engine to use it as a value")
+        if slot.variable.keys and not e.keys:
+            return self._whole_map(row, slot)
         source = self.entry(row, slot, [self.value(k) for k in e.keys])
         return f"({source} != 0)" if e.type == BOOL else source
+
+    def _whole_map(self, row: Row, slot: Slot) -> str:
+        """The code of a map variable as one value. Raises NotCompilable if it does not fit in a word."""
+        assert isinstance(slot.variable.type, MapType)
+        self.layout.width(slot.variable.type)
+        entries = []
+        for number, (target, _) in enumerate(self.layout.parts(slot.variable.type)):
+            word, shift = self.layout.position(slot, number)
+            entry = bits(f"{row.array}[{row.offset} + {word}]", shift, slot.width)
+            entries.append(f"({entry} << {target})")
+        return f"({' | '.join(entries)})"
 
     def row(self, e: ir.Read) -> Row:
         """The row that a read refers to."""

@@ -170,6 +170,8 @@ class Possibilities:
         return [(e.rule not in self.protocol.without if not self.reading else UNKNOWN, world)]
 
     def _Read(self, e: ir.Read, world: World) -> Outcomes:
+        if ir.is_variable(e):
+            return [(UNKNOWN, world)]
         type_ = self.variables[e.variable].value_type
         if self.reading:
             self._note(e.variable, e.keys, world)
@@ -236,7 +238,7 @@ class Possibilities:
         for v, after in self._one(e.of, world):
             if v is UNKNOWN:
                 found.append((v, after))
-            elif v + e.by in values(self.protocol, e.type):
+            elif 0 <= v + e.by < number_of_elements(e.type, self.protocol.context.sizes):
                 found.append((v + e.by, after))
             elif e.by < 0 or self.unsure:
                 # There is no element before the first. The step is an error, which must stay among the results.
@@ -298,8 +300,7 @@ class Possibilities:
         for number, statement in enumerate(statements):
             # A let may have another value in each course, so the remaining statements are run for each.
             if isinstance(statement, ir.Let):
-                rest = statements[number + 1 :]
-                return [after for world in worlds for v, before in self.value(statement.value, world) for after in self._bound(statement.name, v, rest, before)]
+                return [after for world in worlds for after in self._let(statement, statements[number + 1 :], world)]
             if self._matters(statement):
                 worlds = _distinct([after for world in worlds for after in ([world] if self._over(world) else self._statement(statement, world))])
         return worlds
@@ -316,9 +317,14 @@ class Possibilities:
     def _over(self, world: World) -> bool:
         return self.watched and world.more
 
-    def _bound(self, name: str, value: Any, rest: tuple[ir.Statement, ...], world: World) -> list[World]:
-        self.names[name] = value
-        return self._all(rest, [world])
+    def _let(self, s: ir.Let, rest: tuple[ir.Statement, ...], world: World) -> list[World]:
+        if self._over(world):
+            return [world]  # it has skipped stores, so its cells are out of date
+        found: list[World] = []
+        for value, after in self.value(s.value, world):
+            self.names[s.name] = value
+            found += self._all(rest, [after])
+        return found
 
     def _statement(self, s: ir.Statement, world: World) -> list[World]:
         match s:

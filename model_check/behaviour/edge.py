@@ -1,0 +1,114 @@
+"""The edge of the scope: tells a step that needs a larger scope from one that only seems to.
+
+`require(self.tries + 1 <= 2)` leaves the scope at the last element, before the guard can fail.
+CPython takes such a step again in a larger scope, and sees what it really does.
+"""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from itertools import chain
+
+from spec.language import Protocol, ScopeError, State, Step, ir
+from spec.language.errors import LeavesScope
+from spec.language.types import SeqType, SortType, sorts_of
+from spec.language.values import Undefined
+
+_GROWTH = (1, 4, 32)
+"""The numbers of further elements that are tried, until a step stays within the scope."""
+_MISFIT = (KeyError, ScopeError, Undefined, AttributeError, TypeError, ValueError)
+"""A state need not fit a larger scope: a map lacks the new keys, for example."""
+
+
+def guard_follows_sum(action: ir.Action) -> bool:
+    """Whether an action may leave the scope before its last guard is decided."""
+    may_have_left = False
+    for statement in _in_order(action.body):
+        own = [part for part in ir.children(statement) if isinstance(part, ir.Expr)]
+        may_have_left = may_have_left or ir.may_leave_scope(*own)
+        if may_have_left and isinstance(statement, ir.Require):
+            return True
+    return False
+
+
+def _in_order(body: Iterable[ir.Statement]) -> Iterator[ir.Statement]:
+    """All statements in the order of evaluation. The body of a loop comes twice."""
+    for statement in body:
+        yield statement
+        match statement:
+            case ir.If():
+                yield from _in_order(statement.then + statement.otherwise)
+            case ir.ForEach():
+                yield from _in_order(statement.body * 2)
+            case ir.Perform():
+                yield from _in_order(statement.procedure.body)
+
+
+def needs_larger_scope(protocol: Protocol, state: State, name: str) -> bool:
+    """Whether an action that leaves the scope in a state may be possible in a larger scope."""
+    action = protocol.ir.action(name)
+    if not guard_follows_sum(action):
+        return True
+    for larger in _larger(protocol, action):
+        try:
+            outcomes = [larger.outcome(state, step) for step in larger.choices(action, state)]
+        except _MISFIT:
+            return True
+        if any(isinstance(outcome, State) for outcome in outcomes):
+            return True
+        if not any(isinstance(outcome, LeavesScope) for outcome in outcomes):
+            return False
+    return True
+
+
+def with_room(protocol: Protocol, state: State, step: Step) -> Protocol:
+    """The protocol at a scope that a step does not leave. The given one if none is found."""
+    scopes = chain([protocol], _larger(protocol, protocol.ir.action(step.action)))
+    with suppress(*_MISFIT):
+        for candidate in scopes:
+            if not isinstance(candidate.outcome(state, step), LeavesScope):
+                return candidate
+    return protocol
+
+
+def sorts_passed(*actions: ir.Action) -> set[SortType]:
+    """The sorts whose last element some actions may pass."""
+    types = [node.type for node in ir.leaving_scope(*actions)]
+    sorts = [type_.index if isinstance(type_, SeqType) else type_ for type_ in types]
+    return {sort for sort in sorts if isinstance(sort, SortType)}
+
+
+def _larger(protocol: Protocol, action: ir.Action) -> Iterator[Protocol]:
+    passed = sorts_passed(action)
+    # A sort with many more elements has far too many subsets.
+    has_subsets = any(
+        isinstance(node, ir.SubsetDomain | ir.QuorumDomain | ir.IsQuorum) and node.sort in passed
+        for node in ir.walk(action)
+    )
+    for growth in _GROWTH[:1] if has_subsets else _GROWTH:
+        sizes = dict(protocol.context.sizes)
+        for sort in passed:
+            sizes[sort.cls] += growth
+        larger = copy.copy(protocol)
+        larger.context = replace(protocol.context, sizes=sizes)
+        yield larger
+
+
+def depends_on_names(*actions: ir.Action) -> ir.Place | None:
+    """The place of a sum that makes an action treat interchangeable elements differently.
+
+    `any(self.term[p] + 1 == t for p in Node)` ends at the first node that decides it, or whose sum
+    leaves the scope. So the order of the nodes matters, and symmetry does not hold.
+    """
+    for node in ir.walk_all(actions):
+        if not isinstance(node, ir.Quantifier):
+            continue
+        sorts = [sort for binder in node.binders for sort in sorts_of(binder.type)]
+        if all(sort.ordered for sort in sorts):
+            continue
+        if sums := ir.leaving_scope(node):
+            return sums[0].place
+    return None
