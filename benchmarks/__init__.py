@@ -1,12 +1,12 @@
-"""Measures the speed of Ionian and of its peers. Each page of figures names the program that wrote it, such as `python -m benchmarks` for RESULTS.md.
+"""Measures the speed of Ionian and of its peers. With `--write`, each program replaces its section of docs/performance.md.
 
 Modules:
 
-- `__main__.py`, `explorers.py`: RESULTS.md: Ionian, Spin and TLC.
-- `implementation.py`: IMPLEMENTATION.md.
-- `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for IMPLEMENTATION.md.
-- `throughput.py`: the figures of SIMULATION.md and REFINEMENT.md.
-- `proofs.py`, `guidance.py`, `latency.py`: PROOFS.md, GUIDANCE.md and docs/latency.md.
+- `__main__.py`, `explorers.py`: exploring with Ionian, Spin and TLC.
+- `implementation.py`: the cores in `impl/`, and linearizability.
+- `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for `implementation.py`.
+- `throughput.py`: simulation, refinement and traces.
+- `proofs.py`, `guidance.py`, `latency.py`: proofs, guided runs, and the output in docs/simulate-a-cluster.md.
 - `paxos_states.py`: counts the states of Paxos without a search.
 - `page.py`: tables, targets and `--write`.
 """

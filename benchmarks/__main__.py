@@ -1,4 +1,4 @@
-"""`python -m benchmarks [--quick | --write]`: measure how fast Ionian explores, beside its peers. With `--write`, replace RESULTS.md."""
+"""`python -m benchmarks [--quick | --write]`: measure how fast Ionian explores, beside its peers. `--write` updates docs/performance.md."""
 
 from __future__ import annotations
 
@@ -8,15 +8,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 from importlib import metadata
-from pathlib import Path
 from typing import Any
 
 from benchmarks import explorers
 from benchmarks.explorers import Exploration, Space
-from benchmarks.page import Figures, Row, ionian, publish, table, target
+from benchmarks.page import PERFORMANCE, Figures, Row, ionian, print_targets, publish, table, target
 from model_check.behaviour.wording import counted
-
-RESULTS = Path(__file__).with_name("RESULTS.md")
 
 
 def _paxos(ballots: int, repeats: int) -> Space:
@@ -34,19 +31,10 @@ LIMITS = {"check": 100, "break": 330}
 """The time limit of each command, in seconds. It is longer than the command's target."""
 
 _PAGE = """\
-# What was measured
-
-Written by `python -m benchmarks --write` on {date}; to repeat it, run that on a quiet machine. The peers take part where
-they are found: `spin` and `gcc` on the `PATH`, TLC through `TLA2TOOLS_JAR=/path/to/tla2tools.jar` with `java`.
-Load of the machine before the first measurement: {load:.2f}.
-
-{machine}
-
-## Targets
-
-{targets}
-
 ## Exploring
+
+`python -m benchmarks`. {machine}
+The peers take part if they are found: `spin` and `gcc` on the `PATH`, TLC through `TLA2TOOLS_JAR=/path/to/tla2tools.jar` with `java`.
 
 All explorers of a space found the same number of distinct states and the same depth, or there would be no table.
 Rates are distinct states a second by the median of the runs; no symmetry anywhere. The comparison covers one protocol, and sets fingerprints
@@ -62,13 +50,13 @@ against Spin's exact search. It does not say which tool is faster on your spec.
 
 {explorations}
 
-## Compiling
+### Compiling
 
 Seconds before exploring, each in a process of its own: with an empty cache, then with the program in it.
 
 {compilings}
 
-## Commands
+### Commands
 
 From start to exit, each with an empty cache, so that compiling is in it.
 
@@ -163,7 +151,6 @@ def render(found: Found) -> str:
     return found.page(
         _PAGE,
         packages | explorers.versions(),
-        targets(found),
         explorations=table(header, [_exploration(e) for e in sorted(found.explorations, key=lambda e: e.space.name)]),
         compilings=table(["program", "first s", "from the cache s"], [(n, f"{first:.1f}", f"{c:.2f}") for n, (first, c) in found.compilings.items()]),
         commands=_commands(found),
@@ -172,8 +159,9 @@ def render(found: Found) -> str:
 
 def _page(quick: bool) -> tuple[str, bool]:
     found = measure(quick)
+    print_targets(targets(found))
     return render(found), found.failed
 
 
 if __name__ == "__main__":
-    sys.exit(publish(RESULTS, _page))
+    sys.exit(publish(PERFORMANCE, _page))

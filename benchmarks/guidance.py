@@ -9,7 +9,7 @@ from collections.abc import Hashable, Sequence
 from random import Random
 from statistics import mean
 
-from benchmarks.page import ROOT, Row, machine, publish, table, today
+from benchmarks.page import PERFORMANCE, Row, conditions, publish, table
 from conformance.campaign import IMPLEMENTATIONS
 from conformance.judging.violation import RefinementViolation
 from conformance.making.chaos import Chaos
@@ -31,7 +31,9 @@ MISTAKES = (
 )
 """Planted mistakes that need a rare order of events."""
 PAGE = """\
-# Do random runs find more if the spec guides them?
+## Guided runs
+
+`python -m benchmarks.guidance`. {machine}
 
 {answer}
 
@@ -51,8 +53,6 @@ A hunt ends when it finds the mistake, or after {seconds:g} s. Each cell has the
 {mistakes}
 
 So few hunts cannot show a small difference. The guide aims at the very states that the first table counts, so that table favours it.
-
-Measured by `python -m benchmarks.guidance --write` on {today} ({processor}, Python {Python}).
 """
 
 
@@ -106,11 +106,10 @@ def measure(quick: bool) -> tuple[str, bool]:
         seconds=seconds,
         states=table((f"abstract states in {2 * seconds:g} s", *WAYS), states),
         mistakes=table(("mistake", *WAYS), rows),
-        today=today(),
-        **machine(),
+        machine=conditions(),
     )
     return page, any(failed for found in correct.values() for _, failed, _ in found)
 
 
 if __name__ == "__main__":
-    sys.exit(publish(ROOT / "benchmarks" / "GUIDANCE.md", measure))
+    sys.exit(publish(PERFORMANCE, measure))

@@ -1,4 +1,4 @@
-"""Measures the linearizability checker on simulated histories. It also uses recorded ones if they are beside the repository."""
+"""Measures the linearizability checker on simulated histories."""
 
 from __future__ import annotations
 
@@ -15,10 +15,6 @@ from impl.simulation.simulation import Simulation
 from impl.simulation.workload import Workload
 from model_check.histories import MODELS, check_history, read_history
 
-FOLDERS = [parent / "shared" / "data" / "histories" for parent in Path(__file__).resolve().parents]
-LINEARIZABLE = {"jepsen-etcd": {"etcd_002", "etcd_005", "etcd_007", "etcd_018", "etcd_025", "etcd_031"}, "kv": {"c01-ok", "c10-ok"}}
-"""The recorded histories that are known to be linearizable, by folder."""
-MODEL_AND_FORMAT = {"jepsen-etcd": ("register", "jepsen"), "kv": ("kv", "kv")}
 OPERATIONS, CLIENTS, NODES = 2_000, 50, 5
 LONGEST = 60.0
 
@@ -45,17 +41,6 @@ class Checked:
         return ", ".join([*wrong, *([f"{self.undecided} undecided"] if self.undecided else [])]) or "as known"
 
 
-def missing() -> str:
-    """Why no recorded histories are checked; empty if they are."""
-    return "" if any(f.is_dir() for f in FOLDERS) else "recorded histories: no folder shared/data/histories beside the repository"
-
-
-def recorded() -> list[Checked]:
-    """All recorded histories, by folder."""
-    data = next(f for f in FOLDERS if f.is_dir())
-    return [_check(folder, [(path, path.stem in known) for path in sorted((data / folder).iterdir())], folder) for folder, known in LINEARIZABLE.items()]
-
-
 def simulated(keys: int, faults: bool, seeds: int) -> Checked:
     """Key-value histories of 2,000 operations by 50 clients of five Raft nodes."""
     name = f"simulated kv, {keys} key{'s' * (keys != 1)}, {'faults' if faults else 'no faults'}"
@@ -63,7 +48,7 @@ def simulated(keys: int, faults: bool, seeds: int) -> Checked:
         paths = [Path(folder, f"{seed}.ndjson") for seed in range(seeds)]
         for seed, path in enumerate(paths):
             _simulate(keys, faults, seed, path)
-        return _check(name, [(path, True) for path in paths], "")
+        return _check(name, paths)
 
 
 def _simulate(keys: int, faults: bool, seed: int, path: Path) -> None:
@@ -76,13 +61,12 @@ def _simulate(keys: int, faults: bool, seed: int, path: Path) -> None:
     path.write_text(to_text(run.history), encoding="utf-8")
 
 
-def _check(kind: str, histories: list[tuple[Path, bool]], folder: str) -> Checked:
-    model, format_name = MODEL_AND_FORMAT.get(folder, ("kv", "ionian"))
+def _check(kind: str, histories: list[Path]) -> Checked:
     wrong, undecided, slowest, longest = 0, 0, 0.0, 0
-    for path, linearizable in histories:
-        history = read_history(path, format_name, MODELS[model])
-        result, seconds = timed(check_history, history, MODELS[model], LONGEST)
+    for path in histories:
+        history = read_history(path, "ionian", MODELS["kv"])
+        result, seconds = timed(check_history, history, MODELS["kv"], LONGEST)
         slowest, longest = max(slowest, seconds), max(longest, len(history.operations))
         undecided += result.verdict == "undecided"
-        wrong += result.verdict not in ("undecided", "linearizable" if linearizable else "not_linearizable")
+        wrong += result.verdict not in ("undecided", "linearizable")
     return Checked(kind, len(histories), longest, wrong, undecided, slowest)

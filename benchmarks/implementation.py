@@ -1,4 +1,4 @@
-"""`python -m benchmarks.implementation [--quick | --write]`: measure the implementation. With `--write`, replace IMPLEMENTATION.md."""
+"""`python -m benchmarks.implementation [--quick | --write]`: measure the implementation. `--write` updates docs/performance.md."""
 
 from __future__ import annotations
 
@@ -10,24 +10,15 @@ from pathlib import Path
 from benchmarks import compiled, cores, histories, pysyncobj_peer
 from benchmarks.cores import MULTI_PAXOS, RAFT, Core, Rates
 from benchmarks.histories import Checked
-from benchmarks.page import Figures, Row, publish, table, target
-
-RESULTS = Path(__file__).with_name("IMPLEMENTATION.md")
+from benchmarks.page import PERFORMANCE, Figures, Row, print_targets, publish, table, target
 
 _PAGE = """\
-# The implementation, measured
+## The implementation
 
-Written by `python -m benchmarks.implementation --write` on {date}; to repeat it, run this command on a quiet machine. Three parts need more
-than Python: PySyncObj (installed), recorded histories (`shared/data/histories` beside the repository), and the compiled core (mypyc and a C compiler).
-Load of the machine before the first measurement: {load:.2f}.
+`python -m benchmarks.implementation`. {machine}
+Two parts need more than Python: PySyncObj (installed), and the compiled core (mypyc and a C compiler).
 
-{machine}
-
-## Targets
-
-{targets}
-
-## Cores
+### Cores
 
 How many entries does a cluster commit per second? Three nodes run in one process, in memory, with entries of 16 bytes. All three persist, acknowledge,
 commit and apply every entry. The figures are entries per second of processor time, the best of {repeats} runs.
@@ -35,7 +26,7 @@ commit and apply every entry. The figures are entries per second of processor ti
 - *One by one*: the leader proposes the next entry as soon as the last one is committed.
 - *Batches*: the same, with 64 entries in each proposal.
 - *Alone*: the leader proposes the next entry when all nodes have finished the last one.
-- *Compiled*: the same source, compiled by mypyc ([docs/compile-the-core.md](../docs/compile-the-core.md)).
+- *Compiled*: the same source, [compiled by mypyc](use-raft.md#compile-the-raft-core).
 
 {rates}
 
@@ -47,18 +38,18 @@ Memory in bytes. *An entry*: 16 bytes of data, in the log and in the storage of 
 
 {memory}
 
-## Another implementation
+### Another implementation
 
 PySyncObj is a Raft library for Python. Three processes on this machine talk over TCP and write nothing to disk. The figures are commands per second of wall
 time at the leader. They do not show which library is faster: the cores above run without network and processes.
 
 {peer}
 
-## Linearizability
+### Linearizability
 
 How long does `ionian linearize` take? Seconds of processor time for the slowest history of each kind. The simulated histories have 2,000 operations by 50
 clients of five Raft nodes, with random faults. Each key is checked on its own, so one key for all clients is the hardest case: up to 50 operations are
-pending at once. A search stops after a minute.
+pending at once. Nobody reads nine values in ten. A search stops after a minute.
 
 {histories}
 """
@@ -100,7 +91,6 @@ def measure(scale: int, repeats: int, seconds: float) -> Found:
     found.attempt("the Multi-Paxos core", lambda: core(MULTI_PAXOS))
     found.attempt("the compiled core", compiled_core, compiled.missing())
     found.attempt("PySyncObj", peer, pysyncobj_peer.missing())
-    found.attempt("recorded histories", lambda: found.histories.extend(histories.recorded()), histories.missing())
     found.attempt("simulated histories", simulated)
     return found
 
@@ -115,12 +105,10 @@ def targets(found: Found) -> list[Row]:
         growth = [max(found.lengths[name]) / found.lengths[name][0]] if name in found.lengths else []
         aim = f"{name} core: a step costs no more with 1,000,000 entries than with 1,000"
         rows += target(aim, [("", f"{times:.2f} times at most", times <= 1.5) for times in growth])
-    for kind, seconds in (("jepsen-etcd", 1), ("kv", 2), ("simulated kv", 2)):
-        checked = [j for j in found.histories if j.kind.startswith(kind)]
-        slowest, right = max((j.slowest for j in checked), default=0.0), not any(j.wrong or j.undecided for j in checked)
-        aim = f"Histories, {kind}: each has the known verdict in under {seconds} s"
-        rows += target(aim, [("", f"{slowest:.3f} s at most", right and slowest < seconds)] if checked else [])
-    return rows
+    slowest = max((checked.slowest for checked in found.histories), default=0.0)
+    right = not any(checked.wrong or checked.undecided for checked in found.histories)
+    measured = [("", f"{slowest:.3f} s at most", right and slowest < 2)] if found.histories else []
+    return rows + target("Histories: each has the known verdict in under 2 s", measured)
 
 
 def render(found: Found, repeats: int) -> str:
@@ -129,7 +117,6 @@ def render(found: Found, repeats: int) -> str:
     return found.page(
         _PAGE,
         {"PySyncObj": pysyncobj_peer.version()},
-        targets(found),
         repeats=repeats,
         rates=table(["core", "one by one", "batches of 64", "alone"], [(name, *(f"{rate:,.0f}" for rate in b)) for name, b in best.items()]),
         lengths=table(["core", *(f"{n:,} entries" for n in cores.LENGTHS)], [(name, *(f"{us:.1f}" for us in costs)) for name, costs in found.lengths.items()]),
@@ -145,8 +132,9 @@ def render(found: Found, repeats: int) -> str:
 def _page(quick: bool) -> tuple[str, bool]:
     scale, repeats, seconds = (100, 1, 0.5) if quick else (1, 5, 10.0)
     found = measure(scale, repeats, seconds)
+    print_targets(targets(found))
     return render(found, repeats), found.failed
 
 
 if __name__ == "__main__":
-    sys.exit(publish(RESULTS, _page))
+    sys.exit(publish(PERFORMANCE, _page))

@@ -1,4 +1,4 @@
-"""`python -m benchmarks.latency [--write]`: run the commands of docs/latency.md again, and compare or replace what the page shows.
+"""`python -m benchmarks.latency [--write]`: run the commands of docs/simulate-a-cluster.md again, and compare or replace what the page shows.
 
 All times are virtual, so the output is the same on every machine.
 """
@@ -14,8 +14,8 @@ from pathlib import Path
 
 from benchmarks.page import ROOT, call, ionian
 
-PAGE = ROOT / "docs" / "latency.md"
-PICTURE = PAGE.with_suffix(".png")
+PAGE = ROOT / "docs" / "simulate-a-cluster.md"
+PICTURE = PAGE.with_name("latency.png")
 TRANSCRIPT = re.compile(r"(?<=^```text\n)\$ ionian (latency[^\n]*)\n.*?(?=^```)", re.DOTALL | re.MULTILINE)
 OWN = "my-regions.toml"
 
@@ -32,7 +32,7 @@ def transcript(page: str, command: str) -> str:
 
 def main() -> None:
     """Run the page's commands; with `--write`, put their output into the page and draw the picture."""
-    parser = argparse.ArgumentParser(prog="python -m benchmarks.latency", description="Check the output that docs/latency.md shows.")
+    parser = argparse.ArgumentParser(prog="python -m benchmarks.latency", description="Check the output that docs/simulate-a-cluster.md shows.")
     parser.add_argument("--write", action="store_true", help=f"replace the output in {PAGE.name}, and {PICTURE.name}")
     write = parser.parse_args().write
     page = PAGE.read_text(encoding="utf-8")

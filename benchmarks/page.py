@@ -1,4 +1,4 @@
-"""What the benchmarks share: programs that they run, the machine, and pages of Markdown with tables and targets."""
+"""What the benchmarks share: programs that they run, the machine, and their sections of docs/performance.md."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ import datetime
 import json
 import os
 import platform
+import re
 import subprocess
 import sys
 import tempfile
@@ -17,6 +18,7 @@ from pathlib import Path
 from typing import Any, TypeAlias
 
 ROOT = Path(__file__).parents[1]
+PERFORMANCE = ROOT / "docs" / "performance.md"
 LOAD = os.getloadavg()[0]
 """The average number of runnable programs in the minute before the first measurement."""
 _QUIET_LOAD = 0.5
@@ -81,11 +83,10 @@ class Figures:
             self.skipped.append(missing)
         print(f"skipped: {missing}" if missing else f"{name}: done", flush=True)
 
-    def page(self, template: str, versions: dict[str, str], targets: Iterable[Row], **parts: object) -> str:
-        """A template with its parts, the date, the machine and the targets. The last section says what was not measured."""
-        tables = {"machine": table(["machine", ""], machine(**versions).items()), "targets": table(["target", "figure", ""], targets)}
-        skipped = "\n## Not measured\n\n" + "".join(f"- {reason}\n" for reason in self.skipped) if self.skipped else ""
-        return template.format(date=today(), load=LOAD, **tables, **parts) + skipped
+    def page(self, template: str, versions: dict[str, str], **parts: object) -> str:
+        """A template with its parts and the machine. The end says what was not measured."""
+        skipped = "\nNot measured:\n\n" + "".join(f"- {reason}\n" for reason in self.skipped) if self.skipped else ""
+        return template.format(machine=conditions(**versions), **parts) + skipped
 
 
 def machine(**versions: str) -> dict[str, str]:
@@ -99,6 +100,12 @@ def machine(**versions: str) -> dict[str, str]:
     return {"processor": processor, "cores": str(cores), "memory": f"{memory / 1e9:.1f} GB", "system": system, "Python": platform.python_version(), **versions}
 
 
+def conditions(**versions: str) -> str:
+    """The date, the machine and its load, as a sentence."""
+    described = ", ".join(f"{name} {value}" for name, value in machine(**versions).items())
+    return f"Measured on {today()} at load {LOAD:.2f}: {described}."
+
+
 def table(header: Row, rows: Iterable[Row]) -> str:
     """A table in Markdown."""
     return "\n".join(f"| {' | '.join(line)} |" for line in (header, ["---"] * len(header), *rows))
@@ -110,20 +117,33 @@ def target(aim: str, measured: Iterable[tuple[str, str, bool]]) -> list[Row]:
     return [*rows] or [(aim, "not measured", "not measured")]
 
 
+def print_targets(rows: Iterable[Row]) -> None:
+    """Show the targets to whoever measures. They are not part of the manual."""
+    print(table(["target", "figure", ""], rows), end="\n\n")
+
+
+def with_section(page: str, section: str) -> str:
+    """The page with `section` in place of the one with the same `## heading`, or else at its end."""
+    parts = re.split(r"^(?=## )", page, flags=re.MULTILINE)
+    by_heading = {part.partition("\n")[0]: part.strip() for part in (*parts, section) if part}
+    return "\n\n".join(by_heading.values()) + "\n"
+
+
 def today() -> str:
     """The date of a measurement."""
     return datetime.datetime.now(tz=datetime.UTC).date().isoformat()
 
 
 def publish(file: Path, measure: Callable[[bool], tuple[str, bool]], arguments: Sequence[str] | None = None) -> int:
-    """The command line of a benchmark: print its page and, with `--write`, replace the file.
+    """The command line of a benchmark: print its section and, with `--write`, put it into the file.
 
-    `measure` returns the page, and whether something failed. It is called with whether a quick try is enough. Returns the exit status.
+    `measure` returns the section, which begins with its `## heading`, and whether something failed.
+    It is called with whether a quick try is enough. Returns the exit status.
     """
     parser = argparse.ArgumentParser(description=f"Measure the figures of {file.name}.")
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--quick", action="store_true", help="whether the benchmark works, not how fast anything is")
-    choice.add_argument("--write", action="store_true", help=f"replace {file.name}")
+    choice.add_argument("--write", action="store_true", help=f"replace this section of {file.name}")
     asked = parser.parse_args(arguments)
     if LOAD > _QUIET_LOAD:
         print(f"the machine is busy (load {LOAD:.2f}): figures will be too low", flush=True)
@@ -133,6 +153,6 @@ def publish(file: Path, measure: Callable[[bool], tuple[str, bool]], arguments: 
         print(f"error: {error}", file=sys.stderr)
         return 2
     if asked.write:
-        file.write_text(page, encoding="utf-8")
+        file.write_text(with_section(file.read_text(encoding="utf-8"), page), encoding="utf-8")
     print(page)
     return int(failed)

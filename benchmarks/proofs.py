@@ -16,9 +16,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from benchmarks.page import LOAD, ROOT, Row, call, ionian, machine, publish, table, target, today
+from benchmarks.page import PERFORMANCE, ROOT, Row, call, conditions, ionian, print_targets, publish, table, target
 
-RESULTS = Path(__file__).with_name("PROOFS.md")
 SEEDS = range(5)
 OLDER, PEER = "OLDER_Z3", "MYPYVY"
 
@@ -36,26 +35,20 @@ COVERS = {
 }
 
 _PAGE = """\
-# How long the proofs take
+## Proofs
 
-The proof of Paxos takes {paxos:.1f} s, and the proof of Raft {raft:.1f} s: the slowest of {seeds} runs, each with another seed and two solver processes.
-
-Times run from start to exit. Measured on {date} ({machine}; load before the first run: {load:.2f}). To repeat it, run
-`python -m benchmarks.proofs --write` on a quiet machine.
-
-{aims}
-
-## Proofs for clusters of any size
+`python -m benchmarks.proofs`. {machine}
+Times run from start to exit. Each proof is repeated with five seeds, and the slowest run is shown.
 
 {proofs}
 
 {older}
 
-## Bounded checks
+### Bounded checks
 
 {bounded}
 
-## Another tool
+### Another tool
 
 mypyvy proves simpler models of the same protocols.
 
@@ -114,6 +107,12 @@ def targets(proofs: Sequence[Measured], bounded: Sequence[Measured]) -> list[Row
     return rows
 
 
+def worst_runs(proofs: Sequence[Measured]) -> list[Measured]:
+    """For each spec, a run that failed, or else the slowest."""
+    ranked = sorted(proofs, key=lambda m: (m.spec, m.result["verdict"] != "proved", m.seconds))
+    return list({m.spec: m for m in ranked}.values())
+
+
 def proof_table(proofs: Sequence[Measured]) -> str:
     """A row for each whole proof."""
     return table(
@@ -147,20 +146,16 @@ def _page(quick: bool) -> tuple[str, bool]:
     proofs, older = prove(), os.environ.get(OLDER, "")
     repeated = prove(older) if older else []
     bounded = [measure(*arguments) for arguments in (*BOUNDED.values(), *NEAR.values(), INDUCTION)]
+    print_targets(targets(proofs, bounded))
     page = _PAGE.format(
-        **{spec: max(m.seconds for m in proofs if m.spec == spec) for spec in ("paxos", "raft")},
-        seeds=len(SEEDS),
-        date=today(),
-        machine=", ".join(f"{name} {value}" for name, value in machine().items()),
-        load=LOAD,
-        aims=table(["aim", "figure", ""], targets(proofs, bounded)),
-        proofs=proof_table(proofs),
-        older=proof_table(repeated) if repeated else f"Not measured with an older solver: set {OLDER} to a folder that contains one.",
+        machine=conditions(),
+        proofs=proof_table(worst_runs(proofs)),
+        older=proof_table(worst_runs(repeated)) if repeated else f"Not measured with an older solver: set {OLDER} to a folder that contains one.",
         bounded=table(["command", "verdict", "s"], [(f"`{m.command}`", m.result["verdict"], f"{m.seconds:.1f}") for m in bounded]),
-        peer=peer([next(m for m in proofs if m.spec == spec) for spec in ("paxos", "raft")]),
+        peer=peer(worst_runs(proofs)),
     )
     return page, False
 
 
 if __name__ == "__main__":
-    sys.exit(publish(RESULTS, _page))
+    sys.exit(publish(PERFORMANCE, _page))

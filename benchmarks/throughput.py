@@ -1,19 +1,19 @@
-"""`python -m benchmarks.throughput [--quick]`: how fast clusters are simulated, and checked against their specs, on one core.
+"""`python -m benchmarks.throughput [--quick | --write]`: how fast clusters are simulated, and checked against their specs, on one core.
 
-It prints the figures of SIMULATION.md and REFINEMENT.md, which say what an event is. All times are processor time.
+It writes a section of docs/performance.md. All times are processor time.
 """
 
 from __future__ import annotations
 
-import argparse
+import sys
 import tempfile
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import partial
 from itertools import product
 from pathlib import Path
 
-from benchmarks.page import timed
+from benchmarks.page import PERFORMANCE, conditions, publish, timed
 from conformance.campaign import IMPLEMENTATIONS
 from conformance.making.outcome import Outcome
 from conformance.raft.cluster import Cluster as CheckedCluster
@@ -25,6 +25,17 @@ from impl.simulation.simulation import Simulation
 from impl.simulation.workload import Workload
 from model_check.traces.validate import check_trace
 
+SECTION = """\
+## Simulation, refinement and traces
+
+`python -m benchmarks.throughput`. {machine}
+An event is a message that arrives, a tick, a command, a disk write, a crash or a restart.
+The time includes the work of the nodes and of the network, on one core.
+
+```text
+{figures}
+```
+"""
 NODES = (3, 5)
 
 
@@ -79,27 +90,29 @@ def traces(nodes: int, seeds: int, seconds: int) -> str:
     return f"  {nodes} nodes, faults  {count / validating:>8,.0f} of {count:,} lines;  {plain:.2f} s, {traced:.2f} s"
 
 
-def main(quick: bool) -> None:
-    """Measure and print."""
+def figures(quick: bool) -> Iterator[str]:
+    """Measure, line by line."""
     repeats = 1 if quick else 3
-    print("simulated events per second of processor time: best (all)")
+    yield "simulated events per second of processor time: best (all)"
     for protocol, nodes, faulty in product(PROTOCOLS, NODES, (False, True)):
         run = partial(simulate, Cluster(protocol, nodes), 1 if quick else 6, faulty)
-        print(rates(f"{protocol}, {nodes} nodes, {'faults' if faulty else 'no faults'}", run, 5, repeats))
-    print("events checked against the spec, per second of processor time: best (all)")
+        yield rates(f"{protocol}, {nodes} nodes, {'faults' if faulty else 'no faults'}", run, 5, repeats)
+    yield "events checked against the spec, per second of processor time: best (all)"
     for protocol, nodes in product(PROTOCOLS, NODES):
         runs = IMPLEMENTATIONS[protocol.replace("-", "_")]
         kinds = [("anything at any time", runs.chaos, 20), ("simulated, with faults", runs.simulation, 20)]
         if protocol == "raft":
             kinds.append(("one command after another", steady, 2))
         for kind, run, seeds in kinds:
-            print(rates(f"{protocol}, {nodes} nodes, {kind}", partial(check, run, nodes), 1 if quick else seeds, repeats))
-    print("lines validated per second of processor time; seconds of the simulation without a tracer, and with one")
+            yield rates(f"{protocol}, {nodes} nodes, {kind}", partial(check, run, nodes), 1 if quick else seeds, repeats)
+    yield "lines validated per second of processor time; seconds of the simulation without a tracer, and with one"
     for nodes in NODES:
-        print(traces(nodes, 1, 1) if quick else traces(nodes, 10, 5))
+        yield traces(nodes, 1, 1) if quick else traces(nodes, 10, 5)
+
+
+def _section(quick: bool) -> tuple[str, bool]:
+    return SECTION.format(machine=conditions(), figures="\n".join(figures(quick))), False
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--quick", action="store_true", help="whether it works, not how fast it is")
-    main(parser.parse_args().quick)
+    sys.exit(publish(PERFORMANCE, _section))

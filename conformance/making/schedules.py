@@ -4,7 +4,7 @@ A schedule is a list of actions. It means something in every state, so it can be
 causes. All others stay on their links until an action asks for old messages. So messages outlive terms and restarts.
 
 The search keeps each schedule that brings the spec to a new abstract state, and varies those whose state is still rare (Gulcan et al.,
-"Model-Guided Fuzzing of Distributed Systems", OOPSLA 2025). `benchmarks/GUIDANCE.md` measures what each of the two ideas gains.
+"Model-Guided Fuzzing of Distributed Systems", OOPSLA 2025). `docs/performance.md` measures what each of the two ideas gains.
 """
 
 from __future__ import annotations

@@ -83,4 +83,4 @@ def draw_settings(random: Random) -> dict[str, Any]:
 
 
 RUNS = Runs(Cluster, Paxos, draw_settings, SCENARIOS, SETTINGS, Workload("decree"), weighted=True, guided_runs=0)
-"""How `impl/paxos` is run. Plain chance finds more here than guided runs (`benchmarks/GUIDANCE.md`)."""
+"""How `impl/paxos` is run. Plain chance finds more here than guided runs (`docs/performance.md`)."""

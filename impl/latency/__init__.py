@@ -1,4 +1,4 @@
-"""What consensus costs: writes, reads and the loss of a leader, timed on simulated clusters. `docs/latency.md` explains the figures.
+"""What consensus costs: writes, reads and the loss of a leader, timed on simulated clusters. `docs/simulate-a-cluster.md` explains the figures.
 
 - `topology.py` reads regions and round trips from TOML files. Times are whole microseconds.
 - `methods.py` lists the ways to write and to read. `minimum.py` has a formula for the minimum of each.

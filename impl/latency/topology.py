@@ -1,7 +1,7 @@
 """Topologies: the regions of a cluster and the round trips between them, read from TOML files.
 
 The keys of a file are `regions` (names), `round_trip_ms` and, optionally, `jitter_ms` (milliseconds, with a row and a column for each region)
-and `placement` (for each number of nodes, the region of each node). `docs/latency.md` describes them.
+and `placement` (for each number of nodes, the region of each node). `docs/simulate-a-cluster.md` describes them.
 """
 
 from __future__ import annotations
@@ -122,7 +122,7 @@ def _topology(name: str, found: Mapping[str, Any]) -> Topology:
             raise LatencyError(f"{key}: unknown; the keys are {', '.join(_KEYS)}")
     for key in _KEYS[:2]:
         if key not in found:
-            raise LatencyError(f"{key}: missing; see docs/latency.md")
+            raise LatencyError(f"{key}: missing; see docs/simulate-a-cluster.md")
     regions = _regions(found["regions"])
     round_trip = _matrix("round_trip_ms", found["round_trip_ms"], regions)
     jitter = _matrix("jitter_ms", found["jitter_ms"], regions) if "jitter_ms" in found else _zero(len(regions))

@@ -50,7 +50,7 @@ def latency(*, reference: str, sizes: tuple[int, ...], jitter: bool, stats: bool
 
     Runs Ionian's Raft on a simulated cluster. Times writes and reads, then crashes the leader and times how long no write succeeds.
 
-    The round trips are assumed, and nodes need no processing time. docs/latency.md has the method.
+    The round trips are assumed, and nodes need no processing time. docs/simulate-a-cluster.md has the method.
     """
     settings, out, studies = Settings(**asked), console(), []
     methods = METHODS if stats or json_file or picture else ANSWER
@@ -73,7 +73,7 @@ def latency(*, reference: str, sizes: tuple[int, ...], jitter: bool, stats: bool
             if len(studies) > 1:
                 out.print()
             print_answer(out, studies[-1], settings)
-        out.print(Text("All figures: --stats. Your own network: --topology FILE (docs/latency.md)."))
+        out.print(Text("All figures: --stats. Your network: --topology (docs/simulate-a-cluster.md)."))
         if stats:
             out.print()
             print_heading(out, topology, settings)

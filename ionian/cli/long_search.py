@@ -16,7 +16,7 @@ _FOLDER = click.Path(path_type=Path, file_okay=False)
 long_search_options = together(
     click.option("--save", type=_FOLDER, metavar="DIR", help="Save the search in a new folder, so that it can go on after an early end."),
     click.option("--resume", type=_FOLDER, metavar="DIR", help="Go on with a search that --save has saved."),
-    click.option("--on", type=click.Choice(FLEETS), help="Explore on a cluster: RAY_ADDRESS names it, or a local one starts (docs/many-machines.md)."),
+    click.option("--on", type=click.Choice(FLEETS), help="Explore on a cluster: RAY_ADDRESS names it, or a local one starts (docs/check.md)."),
     click.option("--max-time", type=click.FloatRange(min=0, min_open=True), metavar="SECONDS", help="Stop exploring after this time."),
 )
 

@@ -36,7 +36,7 @@ def validate(*, files: tuple[Path, ...], format_name: str | None, goes_on: bool,
     """Check whether each FILE shows a valid run of Raft. `-` is standard input.
 
     For an invalid trace, the report shows the first invalid line, what the node did wrong, and the rule of Raft that it
-    broke. Files may be compressed (.gz). docs/trace-your-implementation.md describes the format.
+    broke. Files may be compressed (.gz). docs/traces.md describes the format.
 
     \b
     Exit status:

@@ -8,7 +8,7 @@ Sections are those of Ongaro's dissertation, "Consensus: Bridging Theory and Pra
 
 One event of the library is one step: receiving, changing the role, answering, writing and sending. Variables such as `handling` enforce
 their order within a node. Time, flow control and the contents of commands are left out, because safety does not rest on them.
-`docs/deviations.md` compares the spec with the code.
+`docs/specs.md` compares the spec with the code.
 
 | module | what it has |
 |---|---|

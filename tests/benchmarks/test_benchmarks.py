@@ -91,12 +91,21 @@ def test_the_page_says_it_all():
     page = render(figures())
     lines = page.splitlines()
     assert "| Paxos, 3 acceptors, 3 ballots, 2 values | Ionian | 1 | 185,369 | 24 | 0.010 | 0.100 | 3 | 1,853,690 | 40 MB |" in lines
-    assert "| `ionian break raft` in under 5 minutes | 301 s | **not met** |" in lines
+    assert "`ionian break raft`: 301.0 s" in page
+    assert "met" not in page.split()
     assert "| vote once per term | violated | election_safety | 8 | 1.5 |" in lines
     assert "witnesses not reached: a_leader_is_deposed." in page
     assert "- TLC: TLA2TOOLS_JAR is not set" in lines
     columns = {m.count("|") for m in re.findall(r"^\| (?:space|---|Paxos, 3 acceptors).*states/s.*$", page, re.MULTILINE)}
     assert columns == {11}
+
+
+def test_a_program_replaces_its_own_section_only(tmp_path):
+    page = tmp_path / "page.md"
+    page.write_text("# Title\n\n## One\n\n### Part\n\nold\n\n## Two\n\nkept\n")
+    assert publish(page, lambda quick: ("## One\n\nnew\n", False), ["--write"]) == 0
+    assert publish(page, lambda quick: ("## Three\n", False), ["--write"]) == 0
+    assert page.read_text() == "# Title\n\n## One\n\nnew\n\n## Two\n\nkept\n\n## Three\n"
 
 
 def test_a_quick_run_replaces_no_page(tmp_path, capsys):
@@ -111,8 +120,8 @@ def test_missing_peers_are_said_to_be_missing(monkeypatch, capsys):
     monkeypatch.delenv(explorers.JAR, raising=False)
     monkeypatch.setattr(explorers, "explore", lambda space: [])
     monkeypatch.setattr(explorers, "compiling", lambda space: (1.0, 0.1))
-    assert publish(benchmark.RESULTS, benchmark._page, ["--quick"]) == 0
+    assert publish(benchmark.PERFORMANCE, benchmark._page, ["--quick"]) == 0
     page = capsys.readouterr().out
     assert "- Spin: no spin and no gcc on the PATH" in page
     assert "- TLC: TLA2TOOLS_JAR is not set to the path of tla2tools.jar" in page
-    assert "| Spin | not found |" in page
+    assert "Spin not found" in page

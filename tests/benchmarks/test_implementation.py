@@ -90,7 +90,7 @@ FOUND = Found(
 
 def test_targets_are_held_against_the_best_of_the_runs() -> None:
     marks = {"met": True, "**not met**": False, "not measured": None}
-    assert [marks[mark] for _, _, mark in targets(FOUND)] == [True, False, True, False, True, False, True, None, None]
+    assert [marks[mark] for _, _, mark in targets(FOUND)] == [True, False, True, False, True, False, True]
     assert {mark for _, _, mark in targets(Found())} == {"not measured"}
 
 
@@ -102,7 +102,6 @@ def test_the_page_says_it_all() -> None:
         "| Raft | 66 | 235 |",
         "| 1,024 | 10,000 |",
         "| jepsen-etcd | 12 | 170 | as known | 0.500 |",
-        "| Raft core: at least 800,000 entries/s in batches of 64 | 799,999 | **not met** |",
         "- the compiled core: no a C compiler",
     ):
         assert line in lines
@@ -115,9 +114,8 @@ def test_what_fails_is_told_and_ends_with_status_1(monkeypatch: Any, capsys: Any
     monkeypatch.setattr(cores, "rates", fail)
     monkeypatch.setattr(compiled, "missing", lambda: "the compiled core: no mypyc")
     monkeypatch.setattr(pysyncobj_peer, "missing", lambda: "no PySyncObj")
-    monkeypatch.setattr(histories, "missing", lambda: "no histories")
     monkeypatch.setattr(histories, "simulated", lambda *a, **k: Checked("simulated kv", 1, 2_000, 0, 0, 0.1))
-    assert publish(implementation.RESULTS, implementation._page, ["--quick"]) == 1
+    assert publish(implementation.PERFORMANCE, implementation._page, ["--quick"]) == 1
     assert "- the Raft core: it broke" in capsys.readouterr().out
 
 

@@ -9,9 +9,10 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
+from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
-TEXT = (ROOT / "docs" / "bounded-checks.md").read_text(encoding="utf-8")
+TEXT = section("check.md", "Bounded checks with Z3")
 SHOWN = dict(re.findall(r"^```text\n\$ ionian ([^\n]*)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE))
 STATUS = {"HOLDS": 0, "VIOLATED": 1, "INCONCLUSIVE": 3}
 
@@ -35,10 +36,3 @@ def test_a_command_prints_what_is_shown(command: str, capsys: pytest.CaptureFixt
         assert "..." in shown or at == 0
         printed = printed[at + len(lines) :]
     assert not printed
-
-
-def test_links_lead_somewhere() -> None:
-    for file, anchor in re.findall(r"\]\(([^)#]+)#?([^)]*)\)", TEXT):
-        there = (ROOT / "docs" / file).read_text(encoding="utf-8")
-        headings = {re.sub(r"[^a-z -]", "", h.lower()).replace(" ", "-") for h in re.findall(r"^#+ (.*)$", there, re.MULTILINE)}
-        assert not anchor or anchor in headings

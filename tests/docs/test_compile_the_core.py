@@ -13,9 +13,10 @@ from pathlib import Path
 import pytest
 
 from benchmarks import compiled
+from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
-TEXT = (ROOT / "docs" / "compile-the-core.md").read_text(encoding="utf-8")
+TEXT = section("use-raft.md", "Compile the Raft core")
 
 
 def test_the_module_says_whether_it_is_compiled() -> None:
@@ -25,8 +26,8 @@ def test_the_module_says_whether_it_is_compiled() -> None:
 
 
 def test_the_link_leads_to_the_rates() -> None:
-    assert "benchmarks/IMPLEMENTATION.md#cores" in TEXT
-    assert "\n## Cores\n" in (ROOT / "benchmarks" / "IMPLEMENTATION.md").read_text(encoding="utf-8")
+    assert "performance.md#cores" in TEXT
+    assert "\n### Cores\n" in (ROOT / "docs" / "performance.md").read_text(encoding="utf-8")
 
 
 @pytest.mark.long

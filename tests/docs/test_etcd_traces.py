@@ -1,4 +1,4 @@
-"""The commands of docs/etcd-traces.md, run as shown."""
+"""The commands of docs/traces.md, run as shown."""
 
 from __future__ import annotations
 
@@ -8,9 +8,10 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
+from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
-DOCUMENT = (ROOT / "docs" / "etcd-traces.md").read_text(encoding="utf-8")
+DOCUMENT = section("traces.md", "Traces of etcd/raft")
 
 
 def test_the_commands(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:

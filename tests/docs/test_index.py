@@ -1,4 +1,4 @@
-"""The index of the documentation names every page once, and every link in docs/ leads somewhere."""
+"""The README's table names every page once, and every link and every page name leads somewhere."""
 
 from __future__ import annotations
 
@@ -7,8 +7,9 @@ from pathlib import Path
 
 import pytest
 
-DOCS = Path(__file__).parents[2] / "docs"
-PAGES = sorted(DOCS.glob("*.md"))
+ROOT = Path(__file__).parents[2]
+FOLDERS = ("benchmarks", "conformance", "docs", "examples", "impl", "ionian", "model_check", "proofs", "spec", "tests")
+PAGES = sorted([*ROOT.glob("*.md"), *(page for folder in FOLDERS for page in (ROOT / folder).rglob("*.md"))])
 LINK = re.compile(r"\]\(([^)#\s]*)(?:#([^)\s]*))?\)")
 
 
@@ -19,11 +20,19 @@ def headings(page: Path) -> set[str]:
 
 
 def test_the_index_names_every_page_once() -> None:
-    named = [target for target, _ in LINK.findall((DOCS / "README.md").read_text(encoding="utf-8")) if "/" not in target]
-    assert sorted(named) == [page.name for page in PAGES if page.name != "README.md"]
+    table = (ROOT / "README.md").read_text(encoding="utf-8").partition("\n## Pages\n")[2]
+    named = [ROOT / target for target, _ in LINK.findall(table) if target.startswith("docs/")]
+    assert sorted(named) == sorted(ROOT.glob("docs/*.md"))
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
+def test_messages_and_comments_name_pages_that_exist() -> None:
+    sources = [file for folder in FOLDERS for file in (ROOT / folder).rglob("*.py")]
+    for file in (*sources, *PAGES):
+        for page in re.findall(r"\b(?:docs|benchmarks)/[\w-]+\.md\b", file.read_text(encoding="utf-8")):
+            assert (ROOT / page).exists(), f"{file} names {page}"
+
+
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(ROOT)))
 def test_links_lead_somewhere(page: Path) -> None:
     for target, anchor in LINK.findall(page.read_text(encoding="utf-8")):
         if not target.startswith(("http://", "https://")):

@@ -1,4 +1,4 @@
-"""docs/latency.md: each shown output is what the command prints, the example topology works, the lists are complete."""
+"""docs/simulate-a-cluster.md: each shown output is what the command prints, the example topology works, the lists are complete."""
 
 from __future__ import annotations
 
@@ -13,8 +13,9 @@ from benchmarks.latency import PAGE, PICTURE, TRANSCRIPT, transcript
 from impl.latency.topology import shipped
 from ionian.cli.latency import latency
 from ionian.cli.main import run
+from tests.docs.pages import section
 
-TEXT = PAGE.read_text(encoding="utf-8")
+TEXT = section("simulate-a-cluster.md", "Latency")
 SHOWN = {found[1]: found[0] for found in TRANSCRIPT.finditer(TEXT)}
 
 

@@ -1,4 +1,4 @@
-"""docs/long-searches.md: a search that is saved goes on with the command that its report shows."""
+"""docs/check.md: a search that is saved goes on with the command that its report shows."""
 
 from __future__ import annotations
 
@@ -7,14 +7,15 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
+from tests.docs.pages import section
 
-PAGE = (Path(__file__).parents[2] / "docs" / "long-searches.md").read_text(encoding="utf-8")
+PAGE = section("check.md", "Save a search, and go on later")
 
 
 def test_the_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "80")
-    command, shown = PAGE.split("\n\n    ")[1:3]
+    command, shown = f"\n{PAGE}".split("\n\n    ")[1:3]
     assert run(command.split()[1:]) == 3
     printed = capsys.readouterr().out
     shown = shown.partition("\n\n")[0].replace("\n    ", "\n")

@@ -10,8 +10,9 @@ import pytest
 from impl.simulation import faults
 from impl.simulation.workload import OBJECTS
 from ionian.cli.main import run
+from tests.docs.pages import outside
 
-DOCUMENT = (Path(__file__).parents[2] / "docs" / "simulate-a-cluster.md").read_text(encoding="utf-8")
+DOCUMENT = outside("simulate-a-cluster.md", "Latency")
 
 
 def _without_seconds(text: str) -> str:

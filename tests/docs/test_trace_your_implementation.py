@@ -1,4 +1,4 @@
-"""docs/trace-your-implementation.md, done as a reader would do it."""
+"""docs/traces.md, done as a reader would do it."""
 
 from __future__ import annotations
 
@@ -17,10 +17,11 @@ import pytest
 from ionian.cli.main import run
 from model_check.traces.ionian.lines import EVENTS, MESSAGES, ROLES, STATE_FIELDS
 from model_check.traces.validate import check_trace
+from tests.docs.pages import outside
 
 ROOT = Path(__file__).parents[2]
-DOCUMENT = (ROOT / "docs" / "trace-your-implementation.md").read_text(encoding="utf-8")
-(TOY,) = re.findall(r"```python\n(.*?)```", DOCUMENT, flags=re.DOTALL)
+DOCUMENT = outside("traces.md", "Traces of etcd/raft")
+TOY = (ROOT / "examples" / "tracers" / "python" / "toy_raft.py").read_text(encoding="utf-8")
 GOOD, BAD = re.findall(r"^\$ ionian trace validate toy.ndjson\n(.*?)```", DOCUMENT, flags=re.DOTALL | re.MULTILINE)
 
 

@@ -15,7 +15,8 @@ from model_check.behaviour.specs import find_protocol
 from spec.language import Scope
 
 DOCUMENT = Path(__file__).parents[2] / "docs" / "write-a-spec.md"
-WALK_THROUGH, REFERENCE = DOCUMENT.read_text(encoding="utf-8").split("\n## The language\n")
+WALK_THROUGH = DOCUMENT.read_text(encoding="utf-8")
+REFERENCE = DOCUMENT.with_name("language.md").read_text(encoding="utf-8")
 STATE, INIT, VOTE, LEAD, INVARIANT, FIXED_VOTE, END, WITNESS, TICKETS, CHANNEL, GREEDY = re.findall(r"```python\n(.*?)```", WALK_THROUGH, flags=re.DOTALL)
 UNFINISHED, BROKEN, STUCK, FIXED, REMOVED, TICKETS_CHECKED, CHANNEL_CHECKED, GREEDY_CHECKED = re.findall(
     r"```text\n\$ (.*?)\n(.*?)```", WALK_THROUGH, flags=re.DOTALL

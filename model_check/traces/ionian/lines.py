@@ -1,6 +1,6 @@
 """Decodes Ionian's own trace format: a header and one event a line, or an error with the line and the field.
 
-`docs/trace-your-implementation.md` describes the format.
+`docs/traces.md` describes the format.
 """
 
 from __future__ import annotations

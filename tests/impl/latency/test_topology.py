@@ -52,7 +52,7 @@ def test_the_shipped_ones_are_what_their_names_say(name: str, regions: int, shor
 @pytest.mark.parametrize(
     ("keys", "message"),
     [
-        ({"regions": None}, "x.toml: regions: missing; see docs/latency.md"),
+        ({"regions": None}, "x.toml: regions: missing; see docs/simulate-a-cluster.md"),
         ({"round_trip_ms": None}, "x.toml: round_trip_ms: missing"),
         ({"latency": "1"}, "x.toml: latency: unknown; the keys are regions, round_trip_ms, jitter_ms, placement"),
         ({"regions": "[]"}, 'x.toml: regions: must be a list of names, e.g. ["a", "b"]'),

@@ -45,7 +45,7 @@ def test_the_page_begins_at_these_steps() -> None:
 
 
 def test_with_the_rule_nothing_is_violated_from_there() -> None:
-    """Without it, leader completeness is, after 6 steps: `docs/bounded-checks.md` shows them, and its test runs the command."""
+    """Without it, leader completeness is, after 6 steps: `docs/check.md` shows them, and its test runs the command."""
     protocol = Raft(SCOPE)
     assert bmc(protocol, 6, start=behaviour(protocol)).verdict == "holds"
 
