@@ -77,12 +77,15 @@ class Cluster:
         """Work and deliver until nothing is left to do."""
         for n in list(self.writing):
             self.finish(n)
-        while True:
-            busy = [n for n in self.ids if self.nodes[n].has_ready()]
-            for n in busy:
-                self.work(n)
-            if not self.deliver() and not busy:
-                return
+        while self.hop():
+            pass
+
+    def hop(self) -> bool:
+        """Each node works once, and all messages arrive. Whether anything happened."""
+        busy = [n for n in self.ids if self.nodes[n].has_ready()]
+        for n in busy:
+            self.work(n)
+        return bool(self.deliver() or busy)
 
     def tick(self, n: int, times: int = 1) -> None:
         """Time passes for one node, with nothing left to do after each tick."""
@@ -92,12 +95,23 @@ class Cluster:
 
     def elect(self, n: int) -> Raft:
         """Let one node's patience end before the others'; it leads afterwards."""
+        node = self.win(n)
+        self.settle()
+        assert node.role is Role.LEADER
+        return node
+
+    def win(self, n: int) -> Raft:
+        """The node wins an election, and has sent nothing as leader yet."""
         node = self.nodes[n]
         for other in self.ids:  # who hears from a leader would not vote
             if other != n:
                 self.nodes[other].election_elapsed = self.nodes[other].config.election_ticks
         node.election_elapsed = node.timeout
-        self.tick(n)
+        node.tick()
+        for other in list(self.writing):
+            self.finish(other)
+        while node.role is not Role.LEADER and self.hop():
+            pass
         assert node.role is Role.LEADER
         return node
 

@@ -282,3 +282,17 @@ def test_the_soft_state_tells_of_changes_only():
     assert (ready.soft_state.role, ready.soft_state.leader) == (Role.FOLLOWER, 3)
     c[1].step(heartbeat(1, sender=3))
     assert c.work(1).soft_state is None
+
+
+def test_a_hopeless_candidate_with_a_fast_clock_delays_nobody():
+    c = Cluster(pre_vote=False, check_quorum=False)
+    leader = c.elect(1)
+    c.isolate(3)
+    leader.propose(b"a")
+    c.settle()
+    c.heal()
+    c.isolate(1)
+    for _ in range(c[2].timeout):
+        c.tick(3, 4)
+        c.tick(2)
+    assert c[2].role is Role.LEADER

@@ -71,9 +71,8 @@ def test_a_new_leader_waits_for_the_entry_that_opens_its_term():
     c.settle()
     for n in c.ids:
         c.restart(n)
-    leader = c.elect(2)
-    assert leader.commit_index == 3
-    leader.commit_index = 0  # as it was when it was elected
+    leader = c.win(2)
+    assert leader.commit_index == 0
     leader.read(b"r")
     c.settle()
     assert c.reads[2] == [ReadState(b"r", 3)]
@@ -158,3 +157,29 @@ def test_a_context_that_is_not_bytes_is_the_callers_mistake():
         with pytest.raises(UsageError, match="context: str is not bytes; encode it"):
             c[n].read("first")
         assert not c[n].has_ready()
+
+
+def test_a_read_gets_no_index_that_a_later_leader_may_never_reach():
+    c = Cluster()
+    c.elect(1).propose_batch([b"lost"] * 50)
+    c.work(1)
+    c.network.clear()
+    c.restart(1)
+    leader = c.win(1)
+    leader.read(b"r")
+    for n in (1, 2, 1):  # node 2 refuses the entries, and so confirms the leader
+        c.work(n)
+        c.deliver()
+    assert leader.progress[2].read_round == leader.read_round
+    assert c.reads[1] == []
+    c.settle()
+    assert c.reads[1] == [ReadState(b"r", 52)]
+
+
+def test_a_read_during_a_write_is_answered_once():
+    c = Cluster(1)
+    c.elect(1).propose(b"a")
+    c.begin(1)
+    c[1].read(b"r")
+    c.settle()
+    assert c.reads[1] == [ReadState(b"r", 1)]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from impl.raft import Entries, LeadershipMoves, MessageError, NotLeader, Overloaded, Role, UsageError
+from impl.raft import Entries, LeadershipMoves, LostLog, MemoryStorage, MessageError, NotLeader, Overloaded, Role, UsageError
 from impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
 from impl.raft.progress import Flow
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
@@ -397,3 +397,20 @@ def test_a_call_against_what_is_committed_or_from_a_second_leader_is_refused_and
     assert refusal.value.field == field
     assert not node.has_ready()
     assert (node.current_term, node.leader, node.log.last_index, node.commit_index) == (4, 2, 3, 2)
+
+
+@pytest.mark.parametrize("busy", [False, True])
+def test_a_follower_with_an_empty_disk_is_reported(busy):
+    c = Cluster()
+    leader = c.elect(1)
+    c.storages[3] = MemoryStorage()
+    c.restart(3)
+    if busy:
+        leader.propose(b"a")
+    with pytest.raises(LostLog, match="node 3 has lost entry 1.*new id") as report:
+        c.tick(1, 2)
+    assert report.value.follower == 3
+    c.isolate(3)
+    leader.propose(b"b")
+    c.settle()
+    assert c.applied[2][-1] == b"b"
