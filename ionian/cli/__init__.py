@@ -16,6 +16,7 @@ Also in this folder:
 - `trace.py`, `linearize.py`: commands that check recorded files.
 - `explore.py`, `export.py`, `listing.py`: `explore` and `play`, `export`, `list`.
 - `files.py`, `long_search.py`, `watch.py`: options for output files, for long searches, and `--watch`.
+- `clashes.py`: keeps the options of a scope apart from those of a command.
 - `internal_error.py`: reports a bug of Ionian, with status 4.
 - `sources.py`: makes sure that the present checkout is checked.
 """

@@ -12,6 +12,7 @@ from typing import Any
 
 import click
 
+from ionian.cli.clashes import without_clashes
 from ionian.cli.files import result_options, together, write_counterexample, write_json
 from ionian.report.check import console, print_next
 from model_check.behaviour import itf
@@ -64,7 +65,8 @@ class SpecCommand(click.Command):
         """Add the scope's options for the SPEC in the arguments, then parse as usual."""
         ctx.meta["words"] = list(args)
         reference = self._reference(ctx, args)
-        ctx.meta["scope_options"] = [] if reference is None else scope_options(find_protocol(reference))
+        of_scope = [] if reference is None else scope_options(find_protocol(reference))
+        ctx.meta["scope_options"] = without_clashes(of_scope, super().get_params(ctx), args)
         try:
             return super().parse_args(ctx, args)
         except click.NoSuchOption as error:
@@ -79,6 +81,13 @@ class SpecCommand(click.Command):
         """The command's own parameters, then the scope's."""
         argument, *options = super().get_params(ctx)
         return [argument, *ctx.meta.get("scope_options", []), *options]
+
+    def make_parser(self, ctx: click.Context) -> Any:
+        """The parser. The scope's options are added last, so they keep the names that `without_clashes` has left them."""
+        parser = super().make_parser(ctx)
+        for option in ctx.meta.get("scope_options", []):
+            option.add_to_parser(parser, ctx)
+        return parser
 
     def _reference(self, ctx: click.Context, args: Sequence[str]) -> str | None:
         """SPEC: the first argument that is neither an option nor an option's value."""

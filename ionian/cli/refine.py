@@ -58,4 +58,4 @@ def refine(*, protocol: Protocol, abstract: str, save: Path | None, resume: Path
     saved = save_of(save, resume)
     with live_progress(console(stderr=True)) as progress:
         result = run_refine(protocol, find_protocol(abstract), save=saved, progress=progress, **settings_of(protocol, asked))
-    return output.finish(protocol, result, print_refinement, going_on(saved) if saved and result.verdict == "inconclusive" else "")
+    return output.finish(protocol, result, print_refinement, going_on(saved) if saved and result.stopped and result.trace is None else "")

@@ -104,11 +104,15 @@ def print_result(out: Console, result: Result, *, full: bool = False, stats: boo
     """
     print_origin(out, result.origin)
     put(out, _searched(result), 0, style="dim")
+    _print_audit(out, result, stats)
     print_warnings(out, result)
     if stats:
         _print_coverage(out, result)
         _print_constraints(out, result)
         put(out, _figures(result), 0)
+    if result.trace is None and result.unjudged is not None:
+        out.print()
+        print_trace(out, result.unjudged, full=full)
     print_end(out, result, _where(result), full=full)
 
 
@@ -164,6 +168,27 @@ def reductions(result: Result) -> list[str]:
     """The reductions that were used, in words."""
     history = [f"unread history ignored ({', '.join(result.ignored)})"] if result.ignored else []
     return ["symmetry reduction"] * result.symmetry + ["partial-order reduction, dead messages dropped"] * result.eager + history
+
+
+def _print_audit(out: Console, result: Result, stats: bool) -> None:
+    """Say that CPython has repeated a sample of a native search."""
+    if result.audited_states and result.verdict == "holds":
+        states = counted(result.audited_states, "state") if stats else "the states"
+        put(out, f"audit: CPython agrees on a sample of {states}", 0, style="dim")
+
+
+def _objection(result: Result) -> str:
+    """Why a completed search without a violation is not green, and what to do."""
+    if result.hidden:
+        return result.hidden
+    if result.unjudged is not None:
+        return (
+            f"{result.unjudged.violates} fails in the run above, but a fair action would leave the scope there. "
+            "Raise the scope, or let a guard bound that action."
+        )
+    if result.not_checked:
+        return f"{result.objection}; liveness needs a search without --max-depth, --constraint and --from"
+    return result.objection + ("" if result.checked else "; mark one with @invariant")
 
 
 def print_warnings(out: Console, result: Figures) -> None:
@@ -276,6 +301,8 @@ def _where(result: Result) -> str:
         return f"{result.property}: after {counted(result.trace.loop, 'step')}, {for_ever(result.trace.loop, len(result.trace.steps))}"
     if result.trace is not None:
         return f"{result.property} after {counted(len(result.trace.steps), 'step')}{_shortest(result)}"
+    if result.objection:
+        return _objection(result)
     if result.verdict == "inconclusive":
         return f"stopped: {result.stopped}; " + ("no violation so far" if result.distinct_states else "nothing was checked yet")
     own = [name for name in result.properties if name not in (TYPE_INVARIANT, DEADLOCK, *result.temporal)]
@@ -322,6 +349,7 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
     depth = "" if result.bounds.max_depth is None else f", at most {result.bounds.max_depth} steps deep"
     compared = f"{counted(result.distinct_states, 'state')}, {counted(result.transitions, 'step')} compared with {result.abstract}"
     put(out, ", ".join([compared, *reductions(result), duration(result.seconds)]) + depth, 0, style="dim")
+    _print_audit(out, result, stats)
     print_warnings(out, result)
     if stats:
         put(out, f"{result.engine} engine, mapping `{result.mapping}`, depth {result.depth}", 0)
@@ -334,7 +362,7 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
     where = {
         "holds": f"every step is a step of {result.abstract} or a stutter, in every reachable state of this scope{depth}",
         "violated": f"step {len(result.trace.steps) if result.trace else 0} is not a step of {result.abstract}",
-        "inconclusive": f"stopped: {result.stopped}",
+        "inconclusive": _objection(result) if result.objection else f"stopped: {result.stopped}",
     }
     out.print(verdict_line(result.verdict, where[result.verdict]))
 

@@ -22,7 +22,8 @@ def assert_holds(spec: Protocol | type[Protocol], scope: Scope | None = None, *,
     __tracebackhide__ = True
     protocol = spec(scope) if isinstance(spec, type) else spec
     result = check(protocol, **options)
-    missed = [name for gap in gaps(result) for name in gap.names if name not in unreached]
+    result.asked_scope = None if isinstance(spec, type) else scope
+    missed = [name for gap in gaps(result) for name in gap.names if name not in (*unreached, *result.not_checked)]
     if result.verdict != "holds" or missed:
         what = "the scope hides runs that matter to" if result.needs_history in missed else "never reached"
         found = result.verdict if result.verdict != "holds" else f"{what} {', '.join(missed)}. Raise the scope, or allow it: unreached={missed}"

@@ -29,6 +29,7 @@ def gaps(result: Result) -> list[Gap]:
         Gap("never possible in this scope", actions, _options(result, set(actions))),
         Gap("never reached", witnesses, larger),
         Gap("first condition never true", result.vacuous, larger),
+        Gap("not checked in a bounded search", result.not_checked, ()),
         Gap("violated beyond the scope of unread history", (result.needs_history,) if result.needs_history else (), ()),
     ]
     return [gap for gap in found if gap.names]

@@ -14,6 +14,7 @@ from typing import Any
 from model_check.behaviour.deadlock import is_deadlock
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, abstraction, attempts, guarded, may_end, successors, well_typed
 from model_check.explore import memory
+from model_check.explore.audit.sample import Sample
 from model_check.explore.contract import ActionCoverage, Options, Outcome, Progress, Violation, end_after, ending_in_order
 from model_check.explore.estimate import estimate
 from model_check.explore.reduction.messages import MessageReduction, only_sends
@@ -286,8 +287,17 @@ class _Search:
         """Run the search. However it ends, the result has all figures so far."""
         with ending_in_order(self.outcome):
             self.breadth_first()
+        if self.options.audit:
+            self.outcome.sample = self.sample()
         self.outcome.seconds = time.perf_counter() - self.began
         return self.outcome
+
+    def sample(self) -> list[State]:
+        """Some of the states before the limit of the depth, for the audit of the reductions."""
+        states = [state for state, depth in self.seen.items() if depth != self.options.max_depth]
+        sample = Sample[State]()
+        sample.offer(len(states), states.__getitem__)
+        return list(sample)
 
     def breadth_first(self) -> None:
         """Explore level by level. A level with a violation is finished first."""

@@ -34,7 +34,7 @@ class RefinementResult(Result):
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
         asked = ("abstract", "mapping", "engine", "symmetry", "eager", "ignored")
-        figures = ("distinct_states", "transitions", "depth", "seconds", "compile_seconds")
+        figures = ("distinct_states", "transitions", "depth", "seconds", "compile_seconds", "objection", "hidden", "audited_states")
         return self.select(*asked, "verdict", "stopped", *figures, "trace", "images", "warnings", max_depth=self.bounds.max_depth)
 
 

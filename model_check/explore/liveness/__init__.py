@@ -20,7 +20,7 @@ nowhere, a fair loop avoids these states: they are removed, and the rest is spli
 checking", 1987). This is exact, and needs few rounds.
 
 **The edge of the scope.** An action that would leave the scope is possible in the real system. So it counts as possible here, and it never happens: a
-behaviour that only the scope ends is not fair, hence no counterexample. The report counts the components for which this made the difference.
+behaviour that only the scope ends is not fair, hence no counterexample. If this makes the difference, the verdict is INCONCLUSIVE, and the report shows the run.
 
 **Evidence.** CPython replays each lasso, and checks the property and all fairness conditions on it again (`lasso.py`). TLC finds the same verdicts.
 
@@ -28,8 +28,8 @@ behaviour that only the scope ends is not fair, hence no counterexample. The rep
 safety takes 0.5 s of processor time, and 1.2 s with two temporal properties; on an empty cache, 1.1 s and 2.3 s. Each further property, and each choice
 of its parameters, is one more search for loops: `lamport_mutex.py` with 3 nodes takes 2.7 to 3.2 times as long as its safety.
 
-**What is given up.** Symmetry and partial-order reduction would merge or drop loops, and a depth limit or a constraint would cut them. With one of
-these, liveness is not checked, and the report says so.
+**What is given up.** Symmetry and partial-order reduction would merge or drop loops, and a depth limit or a constraint would cut them. After a
+reduced search, liveness gets a second search without reductions. A bounded search does not check liveness, and its verdict names the properties.
 
 Also in this folder:
 

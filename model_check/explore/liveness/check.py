@@ -13,7 +13,7 @@ from model_check.behaviour.progress import doing
 from model_check.explore import interpreter
 from model_check.explore.contract import Options, Outcome, end_after, ending_in_order
 from model_check.explore.liveness.graph import Graph, interpreted_graph, temporal
-from model_check.explore.liveness.lasso import replay
+from model_check.explore.liveness.lasso import replay, taken
 from model_check.explore.liveness.search import Search
 from spec.language import IonianError, Protocol
 
@@ -71,4 +71,8 @@ def _find_lasso(protocol: Protocol, search: Search, names: tuple[str, ...], outc
             limit_time()
             if (path := search.violation(prop.kind, truth & 1 != 0, premise)) is not None:
                 outcome.lasso = replace(replay(protocol, search.fairness, search.graph, path), violates=prop.name)
+            elif search.ends_of_scope and outcome.unjudged is None:
+                path = search.unjudged(prop.kind, truth & 1 != 0, premise)
+                assert path is not None
+                outcome.unjudged = replace(taken(protocol, search.fairness, search.graph, path), violates=prop.name)
     outcome.temporal, outcome.endless_ends, outcome.vacuous = names, search.ends_of_scope, tuple(n for n in names if n not in applied)

@@ -13,6 +13,14 @@ from spec.language.errors import LeavesScope
 
 
 def replay(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> Trace:
+    """The trace of a fair lasso."""
+    trace = taken(protocol, fairness, graph, path)
+    if missed := unfair(protocol, fairness, trace):
+        raise EngineError(f"internal error: the engine's lasso is not fair to {', '.join(missed)}; please report it with the command")
+    return trace
+
+
+def taken(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> Trace:
     """The trace of a lasso. CPython takes the steps."""
     initial = state = next(s for s in protocol.initial_states() if graph.is_state(path.start, s))
     steps: list[tuple[Step, State]] = []
@@ -23,10 +31,7 @@ def replay(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> 
             raise EngineError(f"internal error: step {len(steps) + 1} of a lasso is not enabled under CPython; please report it with the command")
         steps.append(found)
         state = found[1]
-    trace = Trace(Origin.of(protocol), initial, tuple(steps), loop=path.before)
-    if missed := unfair(protocol, fairness, trace):
-        raise EngineError(f"internal error: the engine's lasso is not fair to {', '.join(missed)}; please report it with the command")
-    return trace
+    return Trace(Origin.of(protocol), initial, tuple(steps), loop=path.before)
 
 
 def unfair(protocol: Protocol, fairness: Fairness, trace: Trace) -> list[str]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 from dataclasses import dataclass
 
 import numpy as np
@@ -63,6 +64,12 @@ class Search:
             return self._lasso(~holds, ~holds, everywhere)
         seeds = ~holds & (np.arange(self.graph.size) < self.graph.starts if kind == "eventually" else premise)
         return self._lasso(seeds, self._reached(seeds, ~holds), everywhere)
+
+    def unjudged(self, kind: str, holds: Mask, premise: Mask) -> Path | None:
+        """A lasso that violates a property, and is unfair only to steps that would leave the scope."""
+        within = copy.copy(self)
+        within.possible_beyond = self.possible
+        return within.violation(kind, holds, premise)
 
     def _lasso(self, seeds: Mask, region: Mask, needed: Mask) -> Path | None:
         """A lasso that goes through one of the seeds, then stays in the region, and whose loop has a needed state."""

@@ -55,6 +55,7 @@ the slice may need, and ends as INCONCLUSIVE if that is too much.
 Also in this folder:
 
 - `values.py`, `expressions.py`, `actions.py`, `emitter.py`: write the code for operators, binders and statements.
+- `probe.py`: asks the machine code about the states that CPython audits.
 - `ranges.py`: shows that no number overflows, and that no index lies beyond a table.
 - `doubtful_ends.py`: the states in which CPython tells a deadlock from an end of the scope.
 - `symmetry.py`, `dead_messages.py`, `refinement.py`: write the code for reductions and mappings.

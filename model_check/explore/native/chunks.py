@@ -45,6 +45,10 @@ class Chunk:
         """The chunk itself, which is in memory."""
         return self
 
+    def row(self, number: int) -> Words:
+        """A copy of one state's row."""
+        return self.rows[self.offsets[number] : self.offsets[number + 1]].copy()
+
     def between(self, low: int, high: int) -> Chunk:
         """The states low..high-1."""
         start = self.offsets[low]

@@ -78,6 +78,8 @@ class Resumable(LateExplorer):
             self.totals = {name: np.array(figures.pop(name), np.int64) for name in self.totals}
             self.earlier = figures.pop("seconds")
             vars(self.outcome).update(figures)
+            first = self.frontier[0].load()
+            self.sample.offer(first.count, first.row)
             self.frontier = list(self.checkpoints.frontier())
             self.consumed = self.outcome.distinct_states - sum(chunk.count for chunk in self.frontier)
 

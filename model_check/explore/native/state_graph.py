@@ -14,6 +14,7 @@ from model_check.explore.native import kernel
 from model_check.explore.native.chunks import Chunk, Positions
 from model_check.explore.native.engine import Prints, Words, generating
 from model_check.explore.native.explorer import Buffers, Explorer
+from model_check.explore.native.probe import Probe
 from spec.language import Protocol, State
 
 
@@ -57,6 +58,16 @@ class GraphExplorer(Explorer):
         if notes[kernel.UNDEFINED] and self.without_value is None:
             self.without_value = notes, self.state_of(chunk.between(notes[kernel.NEXT_PARENT], notes[kernel.NEXT_PARENT] + 1).rows)
         return prints, truth
+
+    def audit(self) -> None:
+        """Also compare the predicates of the temporal properties."""
+        probe = Probe(self)
+
+        def compare_truth(state: State, row: Words) -> None:
+            _, truth = self._describe(Chunk(row, np.array([0, len(row)], np.int64)))
+            probe.audit.compare_truth(state, truth[0].tolist())
+
+        self.outcome.sample = probe.run(None if self.without_value else compare_truth)
 
     def reserve(self) -> int:
         """At the end, numbering the steps takes as much room again, and the search for loops needs some for each state."""

@@ -50,6 +50,7 @@ class Share:
     violated: tuple[str, int, tuple[int, ...]] | None
     links: Links = field(default_factory=Links)
     files: tuple[File, ...] = ()
+    sample: list[Words] = field(default_factory=list)
 
 
 def versions(explorer: LateExplorer) -> dict[str, str]:
@@ -152,7 +153,8 @@ class Part(LateExplorer):
 
     def finish(self, checkpoint: Path | None) -> Share:
         """Make the states that are left this part of the next level, and write them to a checkpoint. The figures then begin at 0 again."""
-        share = Share(self.outcome, self.totals, self.violated)
+        share = Share(self.outcome, self.totals, self.violated, sample=self.sample.picked)
+        self.sample.picked = []
         if checkpoint is None:
             share.links = Links(0, [f.children for f in self.found], [f.positions for f in self.found])
             self.end_level()

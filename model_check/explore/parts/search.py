@@ -140,6 +140,7 @@ class PartsSearch(Resumable):
         for kind, total in share.totals.items():
             self.totals[kind] += total
         # Copies, because the arrays may lie in memory that the fleet needs back.
+        self.sample.picked += [np.array(row) for row in share.sample]
         self.links.children += [np.array(children) for children in share.links.children]
         self.links.positions += [np.array(positions) for positions in share.links.positions]
         if share.violated and self.violated is None:

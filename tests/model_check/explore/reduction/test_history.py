@@ -53,9 +53,9 @@ def test_the_verdict_says_if_it_needs_the_bound_of_the_history(engine, name, flo
     assert f"but violated beyond the scope of unread history: {name}" in " ".join(str(raised.value).split())
 
 
-def test_a_full_counter_may_hide_a_deadlock():
+def test_a_full_counter_does_not_hide_a_deadlock():
     full, roomy = (check(Fuse(Scope(count=count)), engine="interpreter") for count in (2, 3))
-    assert (full.verdict, full.needs_history, roomy.property) == ("holds", "deadlock", "deadlock")
+    assert (full.property, full.needs_history, roomy.property) == ("deadlock", "", "deadlock")
 
 
 def test_a_loop_repeats_until_its_history_does():

@@ -1,0 +1,53 @@
+"""Keeps the options of a scope apart from those of a command, and from each other.
+
+A sort `Walk` has the option `--walks`, and so has `simulate`. Such a sort also gets the option
+`--scope-walk`. The shared name goes to the command if the sort's size is given in another way.
+Otherwise it is an error, except for an option that cannot change a verdict: the scope takes that.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+
+import click
+
+_ONLY_SPEED = ("--workers",)
+
+
+def without_clashes(
+    scope: Sequence[click.Option], command: Sequence[click.Parameter], words: Sequence[str]
+) -> list[click.Option]:
+    """The options of a scope, with the names that they have on this command line.
+
+    Raises UsageError if a word could mean two things.
+    """
+    reserved = {name for option in command for name in (*option.opts, *option.secondary_opts)}
+    uses = Counter([*reserved, *(name for option in scope for name in option.opts)])
+    given = {word.partition("=")[0].replace("_", "-") for word in words}
+    found = []
+    for option in scope:
+        shared = [name for name in option.opts if uses[name] > 1]
+        if not shared:
+            found.append(option)
+            continue
+        names = [name for name in option.opts if name not in shared]
+        names.append(f"--{option.name}".replace("_", "-"))
+        if given.isdisjoint(names):
+            for name in given.intersection(shared):
+                if name not in _ONLY_SPEED or name not in reserved or uses[name] > 2:
+                    raise click.UsageError(_ambiguous(option, name, names[0], name in reserved))
+                names.append(name)
+        declared = [*names, str(option.name)]
+        found.append(click.Option(declared, type=int, metavar="N", help=option.help))
+    return found
+
+
+def _ambiguous(option: click.Option, name: str, instead: str, reserved: bool) -> str:
+    sort = str(option.name).removeprefix("scope_")
+    if not reserved:
+        return f"{name} names two parts of the scope; for `{sort}`, write {instead} N"
+    return (
+        f"{name} is an option of this command, and also the size of `{sort}` in the scope; "
+        f"write {instead} N for the scope, and then {name} belongs to the command"
+    )

@@ -1,0 +1,17 @@
+"""The second witness of a search that finds no violation: CPython repeats a sample of it.
+
+The sample has the first states of the search, and seeded picks from all later depths. It does not
+depend on the number of workers. Work is counted, not timed, so an audit is repeatable.
+
+- `sample.py`: picks the states, and keeps the budget.
+- `reference.py`: what CPython says about a state: its steps and its properties.
+- `compiled.py`: compares that with what the machine code of the search says (`native/probe.py`).
+- `search.py`: runs the next two parts after a search of any engine.
+- `reductions.py`: tests what symmetry and `--eager` assume.
+- `lost_steps.py`: follows steps that leave the scope only while they calculate.
+
+After a disagreement, the verdict is never green. A short search by the interpreter, without
+reductions, looks for a violation to show. If it finds none, the result is an internal error.
+
+**What the audit cannot see**: a fault that shows only in states outside the sample.
+"""

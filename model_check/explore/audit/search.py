@@ -1,0 +1,26 @@
+"""The parts of the audit that follow a search of any engine."""
+
+from __future__ import annotations
+
+from model_check.explore.audit.lost_steps import hidden_by_scope
+from model_check.explore.audit.reductions import audit_messages, audit_symmetry
+from model_check.explore.audit.reference import Reference
+from model_check.explore.audit.sample import Budget
+from model_check.explore.contract import Options, Outcome
+from spec.language import Protocol
+
+
+def audit_search(protocol: Protocol, options: Options, outcome: Outcome) -> None:
+    """Audit the reductions and the edge of the scope, on the sample that the engine has left."""
+    steps = outcome.generated_states
+    reference = Reference(protocol, options, Budget(steps, share=0.5))
+    if options.symmetry:
+        audit_symmetry(reference, outcome.sample)
+    if options.eager:
+        # The states of the sample have lost their dead messages, the first states have not.
+        first = options.start or protocol.initial_states()
+        reference.budget = Budget(steps)
+        audit_messages(reference, [*first[:1], *outcome.sample, *first[1:]])
+    if outcome.left_scope and options.max_depth is None:
+        reference.budget = Budget(steps, share=0.3)
+        outcome.hidden = hidden_by_scope(reference, outcome.sample)
