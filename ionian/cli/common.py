@@ -148,6 +148,7 @@ search_options = together(
     engine_option,
     click.option("--symmetry/--no-symmetry", default=None, help="Treat states that differ only in the names of nodes or values as one."),
     click.option("--eager/--no-eager", default=None, help="Partial-order reduction: first take steps that only send, and drop dead messages."),
+    click.option("--cover/--no-cover", default=None, help="Covering: leave out states that only lack messages."),
     workers_option,
     click.option("--max-memory", callback=byte_size, metavar="SIZE", help="Stop when this process needs more, e.g. 4GB; else at 80 % of the memory."),
     click.option("--max-depth", type=click.IntRange(min=0), default=None, help="Explore at most this many steps from the start."),
@@ -163,9 +164,14 @@ def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
     symmetry, eager = asked["symmetry"], asked["eager"]
     if symmetry is None:
         symmetry = "symmetry" in protocol.default_reductions and not protocol.quorum_systems
+    cover = asked.get("cover")
+    if cover and (eager is False or asked["max_depth"] is not None):
+        other = "--no-eager" if eager is False else "--max-depth"
+        raise IonianError(f"--cover and {other} do not go together: covering sends all messages at once. Leave one of them out.")
+    eager = cover or eager
     if eager is None:
         eager = "eager" in protocol.default_reductions and asked["max_depth"] is None
-    return asked | {"symmetry": symmetry, "eager": eager}
+    return asked | {"symmetry": symmetry, "eager": eager, "cover": bool(cover)}
 
 
 def after_counterexample(html_file: Path | None) -> str:

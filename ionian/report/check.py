@@ -144,6 +144,8 @@ def _searched(result: Result) -> str:
     """What the search covered, in one sentence."""
     bounds = result.bounds
     found = [f"{counted(result.distinct_states, 'state')}, up to {counted(result.depth, 'step')} from {bounds.start or 'the start'}"]
+    if result.cover:
+        found[0] += " (sends not counted)"
     if result.scope_ends:
         found.append(f"{number(result.scope_ends)} of them {'end' if result.scope_ends > 1 else 'ends'} only because of the scope")
     if result.endless_ends:
@@ -167,7 +169,7 @@ def _searched(result: Result) -> str:
 def reductions(result: Result) -> list[str]:
     """The reductions that were used, in words."""
     history = [f"unread history ignored ({', '.join(result.ignored)})"] if result.ignored else []
-    return ["symmetry reduction"] * result.symmetry + ["partial-order reduction, dead messages dropped"] * result.eager + history
+    return ["symmetry reduction"] * result.symmetry + ["partial-order reduction, dead messages dropped"] * result.eager + ["covering"] * result.cover + history
 
 
 def _print_audit(out: Console, result: Result, stats: bool) -> None:

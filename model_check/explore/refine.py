@@ -33,7 +33,7 @@ class RefinementResult(Result):
 
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
-        asked = ("abstract", "mapping", "engine", "symmetry", "eager", "ignored")
+        asked = ("abstract", "mapping", "engine", "symmetry", "eager", "cover", "ignored")
         figures = ("distinct_states", "transitions", "depth", "seconds", "compile_seconds", "objection", "hidden", "audited_states")
         return self.select(*asked, "verdict", "stopped", *figures, "trace", "images", "warnings", max_depth=self.bounds.max_depth)
 
@@ -66,6 +66,7 @@ def refine(
     engine: str = "native",
     symmetry: bool = False,
     eager: bool = False,
+    cover: bool = False,
     workers: int = 1,
     max_depth: int | None = None,
     max_memory: int | None = None,
@@ -79,7 +80,8 @@ def refine(
     options = Options(
         engine=engine,
         symmetry=symmetry,
-        eager=eager,
+        eager=eager or cover,
+        cover=cover,
         workers=workers,
         max_depth=max_depth,
         max_memory=max_memory,

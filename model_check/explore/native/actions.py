@@ -28,7 +28,7 @@ def define(writer: Writer, head: str) -> None:
     writer.depth = 1
 
 
-def write_actions(writer: Writer, prefix: str, fairness: Fairness | None = None) -> None:
+def write_actions(writer: Writer, prefix: str, fairness: Fairness | None = None, translator: type[ActionTranslator] | None = None) -> None:
     """Write one function for each action, and `successors`, which calls them in order. The names begin with `prefix`.
 
     With `fairness`, they also write what the graph for liveness needs (`kernel.py`).
@@ -39,7 +39,7 @@ def write_actions(writer: Writer, prefix: str, fairness: Fairness | None = None)
         define(writer, f"{prefix}act_{number}_{act.name}{_STEP_SIGNATURE}")
         mark = len(writer.lines)
         writer.leaves = False
-        _ActionTranslator(writer, number, fairness.declared.get(act.name) if fairness else None).write(act)
+        (translator or ActionTranslator)(writer, number, fairness.declared.get(act.name) if fairness else None).write(act)
         if writer.leaves:
             writer.lines.insert(mark, "    leaves = False")
     define(writer, f"{prefix}successors{_STEP_SIGNATURE}")
@@ -47,7 +47,7 @@ def write_actions(writer: Writer, prefix: str, fairness: Fairness | None = None)
         writer.line(f"{prefix}act_{number}_{act.name}{_STEP_SIGNATURE}")
 
 
-class _ActionTranslator(Translator):
+class ActionTranslator(Translator):
     """Writes one action: loops over its parameters, guards in the outermost loop that binds what they read, then effects."""
 
     def __init__(self, writer: Writer, number: int, fair: Declaration | None) -> None:

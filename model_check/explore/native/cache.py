@@ -1,37 +1,5 @@
-"""The cache of machine code on disk: one file for each compiled function. If the disk cannot be written, nothing is kept.
+"""Another name of `model_check/explore/cache.py`."""
 
-A file begins with a digest of the code and its description. A damaged or half-written file does not match it, and is made again.
-"""
+from model_check.explore.cache import read, write
 
-from __future__ import annotations
-
-import hashlib
-from contextlib import suppress
-from pathlib import Path
-
-from model_check.behaviour.cache_folder import cache_root
-
-
-def read(description: str) -> bytes:
-    """The code that was written with this description; empty if there is none."""
-    try:
-        digest, _, code = _file(description).read_bytes().partition(b"\n")
-    except OSError:
-        return b""
-    return code if digest == _digest(description, code) else b""
-
-
-def write(description: str, code: bytes) -> None:
-    """Keep some code. The description must have everything that its meaning depends on."""
-    file = _file(description)
-    with suppress(OSError):
-        file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_bytes(_digest(description, code) + b"\n" + code)
-
-
-def _file(description: str) -> Path:
-    return cache_root() / "code" / _digest(description, b"")[:32].decode()
-
-
-def _digest(description: str, code: bytes) -> bytes:
-    return hashlib.sha256(description.encode() + code).hexdigest().encode()
+__all__ = ["read", "write"]

@@ -20,6 +20,7 @@ from model_check.explore.contract import ActionCoverage, NotCompilable, Options
 from model_check.explore.native import kernel
 from model_check.explore.native.codegen import Program
 from model_check.explore.native.compiler import Compiled
+from model_check.explore.native.covering.program import CoveringProgram
 from model_check.explore.native.doubtful_ends import MARK_WORDS
 from model_check.explore.native.emitter import SWITCHES
 from model_check.explore.native.layout import Layout
@@ -55,12 +56,13 @@ class Engine:
 
     wide = False
     """Whether fingerprints have 96 bits."""
+    program_class = Program
 
     def __init__(self, protocol: Protocol, options: Options, fairness: Fairness | None = None) -> None:
         self.protocol, self.options = protocol, options
         with generating():
             self.layout = Layout(protocol)
-            self.program = Program(self.layout, options, self.wide, fairness)
+            self.program = self.program_class(self.layout, options, self.wide, fairness)
             self.code = Compiled(self.program.source)
         self.actions = [a.name for a in protocol.ir.actions]
         self.masks = (*self._masks(), *self.program.fates)
@@ -131,6 +133,8 @@ class Engine:
     def interpret(self, states: tuple[State, ...], depth: int) -> None:
         """Run the interpreter from some states. It raises SpecError at the first expression without a value."""
         plain = replace(self.options, start=states, max_depth=depth, symmetry=False, max_memory=None, progress=None)
+        if plain.cover:
+            plain = replace(plain, eager=False, cover=False)
         interpreter.explore(self.protocol, plain)
 
     def undefined(self, notes: Words, state: State) -> IonianError:
@@ -256,10 +260,11 @@ def doubled(array: npt.NDArray[Any]) -> npt.NDArray[Any]:
     return np.concatenate([array, np.zeros_like(array)])
 
 
-def source(protocol: Protocol, symmetry: bool = False, eager: bool = False) -> str:
+def source(protocol: Protocol, symmetry: bool = False, eager: bool = False, cover: bool = False) -> str:
     """The generated program of a search, as `--print-code` shows it."""
     with generating():
-        return Program(Layout(protocol), Options(symmetry=symmetry, eager=eager)).source
+        options = Options(symmetry=symmetry, eager=eager or cover, cover=cover)
+        return (CoveringProgram if cover else Program)(Layout(protocol), options).source
 
 
 def _pages(size: int) -> mmap.mmap:

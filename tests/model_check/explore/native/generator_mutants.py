@@ -13,7 +13,7 @@ from model_check.explore.native.codegen import Program
 from model_check.explore.native.emitter import Writer
 from model_check.explore.native.expressions import Translator
 from model_check.explore.native.layout import Layout, Slot
-from model_check.explore.native.symmetry import _Orbit
+from model_check.explore.native.symmetry import Orbit
 from spec.language import ir
 from spec.language.operators import Operators
 from spec.language.types import SortType
@@ -44,7 +44,7 @@ def _eager(self: Translator, e: ir.Junction) -> str:
 
 
 def _elements_stay(original: Callable[..., list[str]]) -> Callable[..., list[str]]:
-    def rename(self: _Orbit, type_: Any) -> list[str]:
+    def rename(self: Orbit, type_: Any) -> list[str]:
         return ["return x"] if isinstance(type_, SortType) else original(self, type_)
 
     return rename
@@ -70,7 +70,7 @@ def _forgets_nothing(rows: Any, start: int, length: int, tag: int, total: Any) -
     return length, total
 
 
-def _changes_while_it_looks(self: actions._ActionTranslator, slot: Slot, s: ir.Store) -> None:
+def _changes_while_it_looks(self: actions.ActionTranslator, slot: Slot, s: ir.Store) -> None:
     self._copy()
     self._clear(slot)
     self._collect(s.value, lambda member: self._change(slot, self._place_in(slot, member), adds=True))
@@ -147,17 +147,17 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "append forgets": (Translator, "_Append", _append_forgets),
     "windows are dropped": (Translator, "_joined", _splice_keeps_one_more(Translator._joined)),
     "and, or are eager": (Translator, "_Junction", _eager),
-    "elements keep their names": (_Orbit, "_rename", _elements_stay(_Orbit._rename)),
+    "elements keep their names": (Orbit, "_rename", _elements_stay(Orbit._rename)),
     "a tail may hold twins": (runtime, "tail_insert", _inserts_twice),
     "any set is a quorum": (Translator, "_IsQuorum", _no_quorum),
     "half is a majority": (Translator, "_IsMajority", _half_is_a_majority(Translator._IsMajority)),
     "a large set made anew keeps what it held": (runtime, "tail_clear", _forgets_nothing),
-    "a large set is made anew in place": (actions._ActionTranslator, "_store_large", _changes_while_it_looks),
+    "a large set is made anew in place": (actions.ActionTranslator, "_store_large", _changes_while_it_looks),
     "first is last": (Translator, "_First", _last_not_first(Translator._First)),
-    "nothing leaves the scope": (actions._ActionTranslator, "leave_if", _never_leaves(Translator.leave_if)),
+    "nothing leaves the scope": (actions.ActionTranslator, "leave_if", _never_leaves(Translator.leave_if)),
     "a failing loop goes on": (Writer, "leave", _goes_on_after_failing),
     "guards stand above empty sets": (actions, "_split", _hoists_over_empty(actions._split)),
-    "actions do not see their own writes": (actions._ActionTranslator, "_copy", _reads_the_old_state(actions._ActionTranslator._copy)),
+    "actions do not see their own writes": (actions.ActionTranslator, "_copy", _reads_the_old_state(actions.ActionTranslator._copy)),
     ORDER: (Operators, "_comparison", stored_ascending(Operators._comparison)),
     "a sum forgets its filter": (Translator, "_Total", _sums_all(Translator._Total)),
     "one sequence hides the next": (Translator, "_Concat", lambda self, e: self.value(e.left)),

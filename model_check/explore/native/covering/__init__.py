@@ -1,0 +1,20 @@
+"""The native search with covering. `explore/reduction/covering.py` says why it is sound.
+
+The search is breadth-first over the steps that change a core. It keeps whole rows and compares
+them in full, so no collision can hide a state. A *round* takes some states through two phases:
+
+1. *Expand.* Each worker makes the successors of its part of the round, checks the steps, and gives
+   each successor a key: a hash of its core that does not depend on names.
+2. *Admit.* Each worker takes the successors whose keys it owns, in order. It drops those that a
+   kept state covers. It checks, saturates and keeps the others, and retires what they cover.
+
+One worker decides on all states of a core, and the size of a round depends on counts alone. So the
+figures and the counterexample are the same for any number of workers. The search ends after the
+round with the first violation.
+
+- `search.py`: the rounds, limits and figures.
+- `probe.py`: asks the finished search for the audit.
+- `store.py`: the memory of rows, successors and workers.
+- `loops.py`: the two phases, which the program compiles.
+- `program.py`, `steps.py`, `comparison.py`: write the program, its actions, and the test "covers".
+"""

@@ -1,0 +1,327 @@
+"""The two phases of a round. The program has the text of these functions, and compiles them.
+
+`kept` has the rows of all states. Two words stand before each row:
+
+- its *link*: the offset of its parent << 16 | the position of the step. Initial state i has the
+  parent ~i.
+- its *shape*: the length of its tail << 33 | RETIRED | the order of its elements. A retired state
+  has the offset of the state that covers it in place of the order.
+
+A place of a worker's `table` is key << 32 | offset; a retired state leaves the offset 0. For a
+successor, `marks` has key << 32 | order, or 0 if it needs no look-up. `meta` is as in `kernel.py`,
+with the ties of the order in place of the label.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+import numpy as np
+
+from model_check.explore.native.kernel import (
+    ACCEPTED,
+    EDGES,
+    FIXED_WORDS,
+    FULL,
+    GENERATED,
+    MOST_SUCCESSORS,
+    NEXT_PARENT,
+    NONE,
+    POSITION,
+    ROWS,
+    STATE_BAD,
+    STATE_PROPERTY,
+    STEP_BAD,
+    STEP_PROPERTY,
+    UNDEFINED,
+    WORDS,
+    check_state,
+    check_step,
+    expandable,
+    forget,
+    print_of,
+    same_rows,
+    successors,
+)
+from model_check.explore.native.runtime import home, prefetch, tail_hash_of, tail_insert
+
+HEADER = 2
+RETIRED = 1 << 32
+HALF = 0xFFFFFFFF
+# Two notes have other meanings here: the origin of a step that changes nothing, and whether only
+# the steps that send are wanted.
+IDLE, SENDING = EDGES, ACCEPTED
+# Positions in a worker's `cursor`: its block of `kept`, its spare block, the places taken in its
+# table, whether the audit asks, and how many successors it owns and has decided on.
+END, LIMIT, SPARE, TAKEN, PROBING, OWNED, DECIDED = range(7)
+BLOCK = 1 << 19
+GROWTH = 4096
+"""The most words that saturation adds to a row. Further messages are sent by ordinary steps."""
+CROWD = 64
+"""The most states under the key of a core. More would make the search quadratic."""
+AHEAD = 8
+
+# Placeholders for the generated functions.
+key_of: Any = None
+same_core: Any = None
+within: Any = None
+covered: Any = None
+saturate: Any = None
+
+
+def mark_of(rows, start, tail):
+    """The mark of a row, and the ties of its order."""
+    key, order, ties = key_of(rows, start, tail)
+    return max(key >> 32, 1) << 32 | np.uint64(order), ties
+
+
+def note_step(kept, at, tail, rows, start, more, origin, notes, seen):
+    """Check a step, and note it if it is the first bad one."""
+    bad = check_step(kept, at, tail, rows, start, more, notes, seen)
+    if bad != NONE and (notes[STEP_BAD] == NONE or origin < notes[STEP_BAD]):
+        notes[STEP_BAD], notes[STEP_PROPERTY] = origin, bad
+
+
+def mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, notes, seen):
+    """Check the steps of a state, which are the rows from `first` on, and mark them."""
+    last = ties = length = 0
+    mark = np.uint64(0)
+    for k in range(first, notes[ROWS]):
+        start = cand_at[k]
+        more = cand_at[k + 1] - start - FIXED_WORDS
+        marks[k] = 0
+        if same_core(cand, start, more, kept, at, tail):
+            notes[IDLE] = meta[k]
+            if within(cand, start, more, kept, at, tail, notes):
+                continue
+        # Neighbours often have one core: several messages tell a node the same.
+        if mark == 0 or not same_core(cand, start, more, cand, last, length):
+            note_step(kept, at, tail, cand, start, more, meta[k], notes, seen)
+            mark, ties = mark_of(cand, start, more)
+        elif same_rows(cand, start, FIXED_WORDS + more, cand, last, FIXED_WORDS + length):
+            continue
+        marks[k] = mark
+        meta[k] |= ties << 8
+        last, length = start, more
+    if notes[IDLE] != NONE:
+        note_step(kept, at, tail, kept, at, tail, notes[IDLE], notes, seen)
+
+
+def expand_part(parents, low, high, kept, cand, cand_at, marks, meta, notes, counts, seen):
+    """Phase 1 for the parents low..high-1. The rows from `notes[ROWS]` on are this worker's."""
+    for p in range(low, high):
+        if p + 2 < high:
+            prefetch_row(kept, parents[p + 2])
+        at = parents[p]
+        tail = kept[at - 1] >> 33
+        notes[NEXT_PARENT] = p
+        if expandable(kept, at, tail, notes):
+            first = notes[ROWS]
+            notes[POSITION], notes[IDLE] = 0, NONE
+            successors(kept, at, tail, np.uint64(0), p, cand, cand_at, marks, meta, notes, counts)
+            notes[GENERATED] += notes[POSITION]
+            mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, notes, seen)
+        if notes[FULL] != 0 or notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
+            return
+
+
+def mark_initial(count, cand, cand_at, marks, meta):
+    """Mark initial states, as if each were the only successor of its parent."""
+    for k in range(count):
+        marks[k], ties = mark_of(cand, cand_at[k], cand_at[k + 1] - cand_at[k] - FIXED_WORDS)
+        meta[k] = k << 40 | ties << 8
+
+
+def prefetch_row(rows, at):
+    """Ask for a row and its shape."""
+    for line in range((FIXED_WORDS + 23) // 8):
+        prefetch(rows, at - 1 + 8 * line)
+
+
+def tail_near(rows, start, length, word, j):
+    """Whether a tail contains a word, and the place after it. The search begins at place j."""
+    if j < length and rows[start + j] == word:
+        return True, j + 1
+    while j > 0 and rows[start + j - 1] >= word:
+        j -= 1
+    while j < length and rows[start + j] < word:
+        j += 1
+    there = j < length and rows[start + j] == word
+    return there, j + int(there)
+
+
+def add_sent(kept, at, tail, most, sent, sent_at, notes, seen):
+    """Add the messages of some steps that only send to a row, up to a tail of `most` words.
+
+    Returns the length of the tail, and how many steps had a new message. If these steps are in
+    error or violate a property, nothing is added: expanding the state then finds and reports them.
+    """
+    added = 0
+    for k in range(notes[ROWS]):
+        start = sent_at[k]
+        more = sent_at[k + 1] - start - FIXED_WORDS
+        if tail + more > most or within(sent, start, more, kept, at, tail, notes):
+            continue
+        if added == 0 and not may_stutter(kept, at, tail, notes, seen):
+            break
+        for j in range(FIXED_WORDS):
+            kept[at + j] |= sent[start + j]
+        near = 0
+        for j in range(start + FIXED_WORDS, sent_at[k + 1]):
+            there, near = tail_near(kept, at + FIXED_WORDS, tail, sent[j], near)
+            if not there:
+                tail, _ = tail_insert(kept, at + FIXED_WORDS, tail, sent[j], np.uint64(0))
+        added += 1
+    notes[ROWS] = notes[WORDS] = 0
+    return tail, added
+
+
+def may_stutter(kept, at, tail, notes, seen):
+    """Whether a step that keeps the core is free of errors and violations."""
+    good = check_step(kept, at, tail, kept, at, tail, notes, seen) == NONE
+    return good and notes[UNDEFINED] == 0
+
+
+def offset_for(place, mark):
+    """The offset in a place of the table, if it has the key of this mark; else 0."""
+    return np.int64(place & HALF) if (place ^ mark) >> 32 == 0 else 0
+
+
+def find_cover(rows, start, tail, mark, ties, kept, table, notes):
+    """The offset of a kept state that covers a row; 0 if there is none."""
+    spot, order = home(mark, table.size), np.int64(mark & HALF)
+    while table[spot] != 0:
+        at = offset_for(table[spot], mark)
+        if at != 0:
+            shape = kept[at - 1]
+            if covered(rows, start, tail, kept, at, shape >> 33, notes, order, ties, shape & HALF):
+                return at
+        spot = (spot + 1) & (table.size - 1)
+    return 0
+
+
+def retire(at, tail, mark, ties, kept, table, notes):
+    """Take the states that a new row covers out of the table. Returns whether its key has room."""
+    spot, order = home(mark, table.size), np.int64(mark & HALF)
+    left = retired = 0
+    while table[spot] != 0:
+        old = offset_for(table[spot], mark)
+        if old != 0:
+            shape = kept[old - 1]
+            if covered(kept, old, shape >> 33, kept, at, tail, notes, shape & HALF, ties, order):
+                kept[old - 1] = shape & ~HALF | RETIRED | at
+                table[spot] = RETIRED
+                retired += 1
+            else:
+                left += 1
+        spot = (spot + 1) & (table.size - 1)
+    return retired != 0 or left < CROWD
+
+
+def crowded_mark(kept, at, tail, mark):
+    """The mark of a state whose core has no room: the key also hashes the messages.
+
+    The lowest 8 bits of the key stay, because they choose the worker.
+    """
+    whole = print_of(kept, at, tail, tail_hash_of(kept, at + FIXED_WORDS, tail))
+    return mark ^ whole << 40
+
+
+def occupy(table, place):
+    """Write a place into the first free spot. Returns 1 if the spot was never used, else 0."""
+    spot = home(place, table.size)
+    while table[spot] & HALF != 0:
+        spot = (spot + 1) & (table.size - 1)
+    unused = table[spot] == 0
+    table[spot] = place
+    return int(unused)
+
+
+def rehash(old, new):
+    """Move the places of a table into another one. Returns their number."""
+    taken = 0
+    for i in range(old.size):
+        if old[i] & HALF != 0:
+            taken += occupy(new, old[i])
+    return taken
+
+
+def keep_row(at, tail, mark, ties, kept, table, cursor, notes):
+    """Enter a saturated row into the table. Returns its fate, as `admit` has it."""
+    kept[at - 1] = tail << 33 | np.int64(mark & HALF)
+    if cursor[PROBING] != 0 or not retire(at, tail, mark, ties, kept, table, notes):
+        mark = crowded_mark(kept, at, tail, mark)
+        known = find_cover(kept, at, tail, mark, ties, kept, table, notes)
+        if known != 0:
+            return -known
+    cursor[TAKEN] += occupy(table, mark >> 32 << 32 | np.uint64(at))
+    cursor[END] = at + FIXED_WORDS + tail
+    return at
+
+
+def take_room(cursor, words):
+    """The offset for a new row; 0 if this worker needs another block."""
+    if cursor[END] + HEADER + words > cursor[LIMIT] and cursor[SPARE] != NONE:
+        cursor[END], cursor[LIMIT] = cursor[SPARE], cursor[SPARE] + BLOCK
+        cursor[SPARE] = NONE
+    return cursor[END] + HEADER if cursor[END] + HEADER + words <= cursor[LIMIT] else 0
+
+
+def collect_own(marks, spans, mine, own):
+    """List the successors whose keys a worker owns. `spans` has both ends of each worker's rows."""
+    count = 0
+    for i in range(0, spans.size, 2):
+        for k in range(spans[i], spans[i + 1]):
+            own[count] = k
+            count += int(marks[k] != 0) & int(mine[np.int64(marks[k] >> 32 & 255)])
+    return count
+
+
+def look_ahead(i, count, own, kept, table, cand, cand_at, marks):
+    """Ask for the memory that later successors need: first their places, then the rows there."""
+    if i + 2 * AHEAD < count:
+        prefetch(table, home(marks[own[i + 2 * AHEAD]], table.size))
+        k = own[i + AHEAD]
+        prefetch_row(cand, cand_at[k])
+        spot = home(marks[k], table.size)
+        for j in range(3):
+            prefetch_row(kept, offset_for(table[(spot + j) & (table.size - 1)], marks[k]))
+
+
+def admit(
+    parents, own, fates, cursor, kept, table, cand, cand_at, marks, meta,
+    sent, sent_at, sent_marks, sent_meta, notes, unused, sends, seen,
+):  # fmt: skip
+    """Phase 2: decide on the successors `own`, from `cursor[DECIDED]` on, while there is room.
+
+    A *fate* is the offset of the new state, or minus the offset of the state that covers it.
+    """
+    for i in range(cursor[DECIDED], cursor[OWNED]):
+        look_ahead(i, cursor[OWNED], own, kept, table, cand, cand_at, marks)
+        k = own[i]
+        start, ties = cand_at[k], meta[k] >> 8 & 255
+        tail = cand_at[k + 1] - start - FIXED_WORDS
+        fates[i] = -find_cover(cand, start, tail, marks[k], ties, kept, table, notes)
+        if fates[i] != 0:
+            continue
+        cursor[DECIDED] = i
+        at = take_room(cursor, FIXED_WORDS + tail + GROWTH)
+        if at == 0:
+            return
+        for j in range(FIXED_WORDS + tail):
+            kept[at + j] = cand[start + j]
+        kept[at - 2] = parents[meta[k] >> 40] << 16 | meta[k] >> 24 & 65535
+        bad = check_state(kept, at, tail, notes, seen)
+        if notes[UNDEFINED] != 0:
+            notes[NEXT_PARENT] = meta[k] >> 40
+            return
+        if bad != NONE and notes[STATE_BAD] == NONE:
+            notes[STATE_BAD], notes[STATE_PROPERTY] = meta[k], bad
+        if bad == NONE and expandable(kept, at, tail, notes):
+            tail = saturate(
+                kept, at, tail, sent, sent_at, sent_marks, sent_meta, notes, unused, sends, seen
+            )
+        notes[UNDEFINED] = 0
+        tail, _ = forget(kept, at, tail, np.uint64(0), notes)
+        fates[i] = keep_row(at, tail, marks[k], ties, kept, table, cursor, notes)
+    cursor[DECIDED] = cursor[OWNED]

@@ -1,0 +1,258 @@
+"""Runs a search with covering: its rounds, limits and figures, and the way to a violation."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor, wait
+
+import numpy as np
+from spec.language import Protocol, State
+
+from model_check.behaviour.evaluation import guarded
+from model_check.explore import memory
+from model_check.explore.audit.sample import Sample
+from model_check.explore.contract import (
+    NotCompilable,
+    Options,
+    Outcome,
+    Progress,
+    Violation,
+    end_after,
+    ending_in_order,
+)
+from model_check.explore.estimate import estimate
+from model_check.explore.native import kernel
+from model_check.explore.native.covering import loops
+from model_check.explore.native.covering.probe import CoveringProbe
+from model_check.explore.native.covering.program import CoveringProgram
+from model_check.explore.native.covering.store import Kept, Successors, Worker
+from model_check.explore.native.engine import PROGRESS_SECONDS, Engine, Words
+from model_check.explore.reduction.covering import Link, replay
+
+FEWEST_STEPS, MOST_STEPS = 1 << 15, 1 << 18
+"""A round has about so many steps. Small rounds retire more states before they are expanded."""
+FEW_PARENTS = 64
+"""A round with fewer parents is not worth waking threads."""
+
+
+class CoveringSearch(Engine):
+    """One search."""
+
+    program_class = CoveringProgram
+
+    def __init__(self, protocol: Protocol, options: Options) -> None:
+        began = time.perf_counter()
+        super().__init__(protocol, options)
+        with guarded(protocol, "init", None):
+            self.first = options.start or tuple(protocol.initial_states())
+        self.workers = [Worker(self, number, options.workers) for number in range(options.workers)]
+        self.kept, self.found = Kept(self.layout.fixed_words), Successors(options.workers)
+        self.parents: Words = np.zeros(0, np.int64)
+        self.round_size, self.waiting = 16, 0
+        self.counts = np.zeros_like(self.workers[0].counts)
+        self.new = np.zeros(len(self.actions), np.int64)
+        self.sample = Sample[int]()
+        self.bad_step: tuple[str, int] | None = None
+        """The first violation: the property, and the link of the step."""
+        self.outcome = Outcome(exact=True, witnesses={w.name: None for w in self.program.witnesses})
+        self.compile(self._compile)
+        self.began = self.reported_at = time.perf_counter()
+        self.prepared, self.compiled_before = self.began - began, self.code.compile_seconds
+
+    def _compile(self) -> None:
+        """Run both phases on empty input."""
+        worker, found = self.workers[0], self.found
+        self.code.mark_initial(0, found.cand, found.cand_at, found.marks, found.meta)
+        worker.expand(self.parents, 0, 0, self.kept, found)
+        worker.collect(found)
+        worker.admit(self.parents, self.kept, found)
+
+    def run(self) -> Outcome:
+        """Explore until all states are covered, a property is violated, or a limit is reached."""
+        out = self.outcome
+        with ThreadPoolExecutor(len(self.workers)) as self.pool:
+            with ending_in_order(out):
+                self._levels()
+            self._report()
+            if self.options.audit and out.found_nothing:
+                with ending_in_order(out):
+                    self.audit()
+        return out
+
+    def audit(self) -> None:
+        """Let CPython check a sample. Raises AuditError if it disagrees."""
+        self.outcome.sample = CoveringProbe(self).run()
+
+    def _levels(self) -> None:
+        out = self.outcome
+        self.offer(self.first)
+        level = self._admit()
+        self.new[:] = 0
+        while len(level):
+            out.levels.append(len(level))
+            out.depth = len(out.levels) - 1
+            level = self._next_level(level)
+
+    def _report(self) -> None:
+        out = self.outcome
+        self._note_costs()
+        enabled = self.counts[2 * len(self.actions) + 2 :] + sum(w.sends for w in self.workers)
+        tried = self.counts[: len(self.actions)] + sum(w.sends for w in self.workers)
+        out.coverage = self.coverage(tried, enabled, self.new)
+        out.left_scope = self.left_scope(self.counts)
+        if self.bad_step:
+            out.violation = self._violation(*self.bad_step)
+
+    def offer(self, states: Sequence[State]) -> None:
+        """Make some states the successors of a round, in place of phase 1."""
+        rows, offsets = self.rows_of(states)
+        count = len(states)
+        while len(rows) > self.found.words or count >= self.found.rows:
+            self._grow()
+        found = self.found
+        found.spans[:] = 0
+        found.cand[: len(rows)], found.cand_at[: count + 1], found.spans[1] = rows, offsets, count
+        self.code.mark_initial(count, found.cand, found.cand_at, found.marks, found.meta)
+        self.parents = ~np.arange(count, dtype=np.int64)
+
+    def _next_level(self, level: Words) -> Words:
+        """Expand a level, round by round. Returns the offsets of the new states."""
+        following = [level[:0]]
+        while len(level) and not self.bad_step:
+            self._look()
+            chosen, level = level[: self.round_size], level[self.round_size :]
+            self.waiting -= len(chosen)
+            self.parents = chosen[~self.kept.retired(chosen)]
+            steps = self._expand()
+            following.append(self._admit())
+            wanted = min(max(FEWEST_STEPS, self.outcome.distinct_states // 8), MOST_STEPS)
+            self.round_size = min(
+                2 * self.round_size, wanted, 1 + wanted * len(chosen) // (1 + steps)
+            )
+        return np.concatenate(following)
+
+    def _side_by_side(self, work: Callable[[Worker], None]) -> None:
+        here = len(self.workers) if len(self.parents) < FEW_PARENTS else 1
+        others = [self.pool.submit(work, worker) for worker in self.workers[here:]]
+        try:
+            for worker in self.workers[:here]:
+                work(worker)
+        finally:
+            wait(others)
+        for other in others:
+            other.result()
+
+    def _grow(self) -> None:
+        memory.end_above(self.memory_limit, memory.held() + self.found.cand.nbytes)
+        self.found = Successors(len(self.workers), 2 * self.found.rows)
+
+    def _expand(self) -> int:
+        """Phase 1. Returns the number of steps."""
+
+        def expand(worker: Worker) -> None:
+            low = len(self.parents) * worker.number // len(self.workers)
+            high = len(self.parents) * (worker.number + 1) // len(self.workers)
+            worker.expand(self.parents, low, high, self.kept, self.found)
+
+        self._side_by_side(expand)
+        while any(worker.notes[kernel.FULL] for worker in self.workers):
+            self._grow()
+            self._side_by_side(expand)
+        self._raise_undefined()
+        for worker in self.workers:
+            self.refuse_many_steps(worker.notes)
+            self.counts += worker.counts
+        steps = sum(int(worker.notes[kernel.GENERATED]) for worker in self.workers)
+        self.outcome.generated_states += steps
+        return steps
+
+    def decide(self) -> None:
+        """Phase 2. It leaves the fate of each successor with its worker."""
+
+        def begin(worker: Worker) -> None:
+            worker.collect(self.found)
+            worker.admit(self.parents, self.kept, self.found)
+
+        self._give_blocks()
+        self._side_by_side(begin)
+        while stuck := [worker for worker in self.workers if worker.needs_room]:
+            self._give_blocks()
+            for worker in stuck:
+                decided = worker.cursor[loops.DECIDED]
+                worker.admit(self.parents, self.kept, self.found)
+                if worker.needs_room and worker.cursor[loops.DECIDED] == decided:
+                    raise NotCompilable("a state has too many messages for the native engine")
+
+    def _admit(self) -> Words:
+        """Run and count phase 2. Returns the offsets of the new states, in the order of steps."""
+        self.decide()
+        self._raise_undefined()
+        fresh = [(worker, np.flatnonzero(worker.fates > 0)) for worker in self.workers]
+        numbers = np.concatenate([worker.own[new] for worker, new in fresh])
+        offsets: Words = np.concatenate([worker.fates[new] for worker, new in fresh])
+        self.new += np.bincount(self.found.meta[numbers] & 255, minlength=len(self.new))
+        self.outcome.distinct_states += len(offsets)
+        self.waiting += len(offsets)
+        self._note_findings()
+        offsets = offsets[np.argsort(numbers, kind="stable")]
+        self.sample.offer(len(offsets), offsets.item)
+        return offsets
+
+    def _give_blocks(self) -> None:
+        for worker in self.workers:
+            if worker.cursor[loops.SPARE] == kernel.NONE:
+                worker.cursor[loops.SPARE] = self.kept.new_block()
+
+    def _note_findings(self) -> None:
+        """Note the witnesses of a round, and its first violation. A step comes before a state."""
+        out = self.outcome
+        seen = np.bitwise_or.reduce([worker.seen for worker in self.workers])
+        for name, reached in zip(out.witnesses, seen, strict=True):
+            if reached and out.witnesses[name] is None:
+                out.witnesses[name] = len(out.levels)
+        for worker in self.workers:
+            worker.seen[:] = seen
+        if found := [bad for worker in self.workers if (bad := self.bad(worker.notes))]:
+            where, name = min(found, key=lambda bad: (bad[0], bad[1] in self.program.state_names))
+            self.bad_step = name, int(self.parents[where >> 16]) << 16 | where & 65535
+
+    def _raise_undefined(self) -> None:
+        """Raise the error for the first expression without a value. The interpreter words it."""
+        failed = [worker.notes for worker in self.workers if worker.notes[kernel.UNDEFINED]]
+        if not failed:
+            return
+        notes = min(failed, key=lambda notes: int(notes[kernel.NEXT_PARENT]))
+        parent = int(self.parents[notes[kernel.NEXT_PARENT]])
+        state = self.first[~parent] if parent < 0 else self.state_of(self.kept.row(parent))
+        self.interpret((state,), int(parent >= 0))
+        raise self.undefined(notes, state)
+
+    def _violation(self, name: str, link: int) -> Violation:
+        path: list[Link] = []
+        while (parent := link >> 16) >= 0:
+            path.append(Link(self.state_of(self.kept.row(parent)), link & 65535))
+            link = int(self.kept.words[parent - loops.HEADER])
+        return Violation(name, (), replay(self.program.reduction, self.first[~parent], path[::-1]))
+
+    def _note_costs(self) -> None:
+        # Loops are optimized while the search runs. That is compiling, not exploring.
+        paused = self.code.compile_seconds - self.compiled_before
+        self.outcome.compile_seconds = self.prepared + paused
+        self.outcome.seconds = time.perf_counter() - self.began - paused
+        self.outcome.memory = max(self.outcome.memory, memory.held())
+
+    def _look(self) -> None:
+        """Report progress, and end the search at a limit of time or memory."""
+        self._note_costs()
+        out, now = self.outcome, time.perf_counter()
+        words = sum(loops.BLOCK + w.larger_table(2 * len(w.own)) for w in self.workers)
+        memory.end_above(self.memory_limit, out.memory + 8 * words)
+        end_after(self.options.max_time, out.seconds)
+        if self.options.progress and now - self.reported_at > PROGRESS_SECONDS:
+            self.reported_at = now
+            busiest = self.actions[int(np.argmax(self.counts[2 * len(self.actions) + 2 :]))]
+            figures = out.depth, out.distinct_states, out.generated_states, out.seconds, out.memory
+            self.options.progress(
+                Progress(*figures, self.waiting, busiest, estimate(out.levels, None))
+            )
