@@ -82,4 +82,16 @@ def _texts(file: Path) -> dict[Path, str]:
                 found[path] = path.read_text(encoding="utf-8", errors="replace")
                 modules = re.findall(r"^(?:from|import) +(\w[\w.]*)", found[path], re.MULTILINE)
                 waiting += [folder / f"{module.replace('.', '/')}.py" for module in modules for folder in file.parents[:3]]
+                waiting += _relative_imports(path, found[path])
+    return found
+
+
+def _relative_imports(path: Path, text: str) -> list[Path]:
+    """The files that `from .a import b` may mean."""
+    found = []
+    for dots, module, names in re.findall(r"^from +(\.+)([\w.]*) +import +(.*)", text, re.MULTILINE):
+        for folder in path.parents[len(dots) - 1 : len(dots)]:
+            package = folder.joinpath(*module.split("."))
+            found += [Path(f"{package}.py"), package / "__init__.py"]
+            found += [package / f"{name}.py" for name in re.findall(r"\w+", names)]
     return found

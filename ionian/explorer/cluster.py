@@ -18,7 +18,7 @@ from model_check.behaviour.explain import shown_place
 from model_check.behaviour.lanes import Lanes
 from spec.language import Protocol, State, ir
 from spec.language.context import activate
-from spec.language.source import Source
+from spec.language.source import sources_of
 from spec.language.types import EnumType, RecordType, SeqType, SetType, SortType, Type
 from spec.language.values import show, sort_key
 
@@ -94,7 +94,7 @@ def draw_cluster(protocol: Protocol, lanes: Lanes, state: State) -> Picture:
 
 def own_drawing(protocol: Protocol, state: State) -> str:
     """The HTML that the function `draw` beside the spec makes of a state. Empty if there is none; the error if it fails."""
-    source = next((found for found in map(Source.of, type(protocol).__mro__[:-2]) if "draw" in found.names), None)
+    source = next((found for found in sources_of(type(protocol)) if "draw" in found.names), None)
     if source is None:
         return ""
     activate(protocol.context)

@@ -26,7 +26,7 @@ one row for each step, one column for each node.
 
 Also in this folder:
 
-- `specs.py`: finds the protocol that a command names.
+- `specs.py`, `spec_modules.py`: find the protocol that a command names, and import its file.
 - `evaluation.py`, `trace.py`: steps and behaviours under CPython.
 - `run.py`, `run_values.py`, `lookups.py`: a behaviour whose steps are given.
 - `verdict.py`, `gate.py`: verdicts, exit statuses and JSON; what every green verdict must show.

@@ -18,7 +18,7 @@ from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, ill_typed
 from spec.language import Protocol, State
 from spec.language.context import activate
 from spec.language.errors import short_path
-from spec.language.source import Source
+from spec.language.live.reading import reading_of
 from spec.language.values import Undefined, show, sort_key
 
 
@@ -62,7 +62,7 @@ class Focus:
 
 def explain(protocol: Protocol, name: str, state: State, after: State | None = None, *, arguments: tuple[Any, ...] = ()) -> Explanation:
     """Why a property (or the type invariant) is false in a state, or for the step from `state` to `after`."""
-    if name == TYPE_INVARIANT:
+    if name == TYPE_INVARIANT and (ill_typed(protocol, state) or not hasattr(protocol, name)):
         return _explain_types(protocol, state)
     activate(protocol.context)
     prop = next(p for p in protocol.ir.properties if p.name == name)
@@ -103,9 +103,10 @@ def text_of(node: ast.expr, file: str) -> str:
 
 def body_of(cls: type, name: str, arguments: list[Any]) -> Focus | None:
     """The expression that a method returns, with its parameters and locals bound. None if the method does more than that."""
-    owner = next(c for c in cls.__mro__ if name in vars(c))
-    source = Source.of(owner)
-    tree = next(f for f in source.class_tree(owner.__name__).body if isinstance(f, ast.FunctionDef) and f.name == name)
+    method = reading_of(cls).methods.get(name)
+    if method is None:
+        return None
+    source, tree = method.source, method.tree
     parameters = [a.arg for a in tree.args.args]
     given = dict(zip(parameters, arguments, strict=True))
     states = tuple(n for n, v in given.items() if isinstance(v, cls))

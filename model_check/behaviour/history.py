@@ -30,7 +30,7 @@ from model_check.behaviour.effects import writes
 from model_check.behaviour.evaluation import DEADLOCK, guarded
 from model_check.behaviour.trace import Origin, Trace
 from spec.language import Protocol, State, Step, ir
-from spec.language.source import Source
+from spec.language.live.reading import reading_of
 
 
 def unread_history(protocol: ir.ProtocolIR, *checked: ir.Property | ir.Refinement) -> tuple[str, ...]:
@@ -58,7 +58,7 @@ def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
         actions=_without(whole.actions, places),
         properties=tuple(p for p in whole.properties if _needs(p).isdisjoint(ignored)),
     )
-    methods = [_methods(owner, places) for owner in cls.__mro__ if issubclass(owner, Protocol) and owner is not Protocol]
+    methods = [_methods(cls, owner, places) for owner in cls.__mro__ if owner not in Protocol.__mro__]
     derived: type[Protocol] = type(cls.__name__, (*methods, cls), {"__module__": cls.__module__, "ir": smaller})
     return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
 
@@ -134,16 +134,16 @@ def _without(node: Any, places: set[ir.Place]) -> Any:
     return node
 
 
-def _methods(owner: type[Protocol], places: set[ir.Place]) -> Any:
-    """The same for CPython: a plain class with the methods of a spec's class, in which `pass` replaces these statements."""
-    source, tree = Source.of(owner), copy.deepcopy(owner.syntax_tree)
-    tree.bases, tree.keywords, tree.body = [], [], [item for item in tree.body if isinstance(item, ast.FunctionDef)] or [ast.Pass()]
-    for block in (block for node in ast.walk(tree) if isinstance(node, ast.stmt) for block in (getattr(node, "body", []), getattr(node, "orelse", []))):
-        for i, statement in enumerate(block):
-            # The place of an assignment is that of its target, which may stand in parentheses.
-            starts = [statement, *(part for part in ast.iter_child_nodes(statement) if isinstance(part, ast.expr))]
-            if not places.isdisjoint(map(source.place, starts)):
-                block[i] = ast.Pass()
-    made: dict[str, Any] = {}
-    exec(compile(ast.fix_missing_locations(ast.Module([tree], [])), source.file, "exec"), source.names, made)
-    return made[tree.name]
+def _methods(cls: type[Protocol], owner: type, places: set[ir.Place]) -> type:
+    """The same for CPython: a plain class with the methods of one of a spec's classes, in which `pass` replaces these statements."""
+    made = type(owner.__name__, (), {})
+    for method in (found for found in reading_of(cls).definitions() if found.owner is owner):
+        tree = copy.deepcopy(method.tree)
+        for block in (block for node in ast.walk(tree) if isinstance(node, ast.stmt) for block in (getattr(node, "body", []), getattr(node, "orelse", []))):
+            for i, statement in enumerate(block):
+                # The place of an assignment is that of its target, which may stand in parentheses.
+                starts = [statement, *(part for part in ast.iter_child_nodes(statement) if isinstance(part, ast.expr))]
+                if not places.isdisjoint(map(method.source.place, starts)):
+                    block[i] = ast.Pass()
+        setattr(made, method.tree.name, method.compiled(tree, made))
+    return made

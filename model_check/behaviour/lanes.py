@@ -17,7 +17,7 @@ from model_check.behaviour.trace import Trace
 from spec.language import Protocol, State, Step, ir
 from spec.language.captions import write_caption
 from spec.language.context import activate
-from spec.language.source import Source
+from spec.language.source import sources_of
 from spec.language.types import BOOL, EnumType, SetType, SortType
 from spec.language.values import elements, show
 
@@ -133,8 +133,8 @@ class Lanes:
             return "  ".join([str(step), *self._beside(before).diff(self._beside(after))])
         activate(self.protocol.context)
         names: dict[str, Any] = {}
-        for owner in reversed(type(self.protocol).__mro__[:-2]):
-            names |= Source.of(owner).names
+        for source in reversed(sources_of(type(self.protocol))):
+            names |= source.names
         return write_caption(text, {**names, **dict(step.arguments), "self": self.protocol.frame(after)})
 
     def _beside(self, state: State) -> State:

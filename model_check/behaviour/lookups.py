@@ -9,13 +9,11 @@ from __future__ import annotations
 import ast
 import copy
 import functools
-import inspect
 from collections.abc import Callable, Iterator, Mapping
 from itertools import takewhile
-from typing import Any
 
 from spec.language import Protocol
-from spec.language.source import Source
+from spec.language.live.reading import reading_of, until_read_again
 
 
 class _Rewritten:
@@ -25,31 +23,19 @@ class _Rewritten:
         pass
 
 
+@until_read_again
 @functools.cache
 def with_lookups(protocol: type[Protocol], sets: frozenset[str]) -> type:
     """A subclass whose methods look up members of large sets by their fields. Returns the protocol itself if no method would change."""
-    classes = [cls for cls in reversed(protocol.__mro__) if cls not in Protocol.__mro__ and any(map(inspect.isfunction, vars(cls).values()))]
-    written = [(cls, f) for cls in classes for f in Source.of(cls).class_tree(cls.__name__).body if isinstance(f, ast.FunctionDef)]
-    owners, trees = {f.name: cls for cls, f in written}, {f.name: f for _, f in written}
+    written = reading_of(protocol).methods
+    trees = {name: method.tree for name, method in written.items()}
     methods = {}
-    for name, owner in owners.items():
+    for name, method in written.items():
         rewriter = _Lookups(sets, trees)
-        tree = rewriter.visit(copy.deepcopy(trees[name]))
+        tree = rewriter.visit(copy.deepcopy(method.tree))
         if rewriter.count:
-            methods[name] = _compiled(tree, owner)
+            methods[name] = method.compiled(tree, method.owner or protocol)
     return type(protocol.__name__, (_Rewritten, protocol), methods) if methods else protocol
-
-
-def _compiled(tree: ast.FunctionDef, owner: type) -> Any:
-    """Compile a changed definition as a method of a class."""
-    tree.decorator_list = []
-    # `super()` needs `__class__` in the scope around the method.
-    whole = ast.parse(f"def make(__class__):\n    return {tree.name}")
-    whole.body[0].body.insert(0, tree)  # type: ignore[attr-defined]  # it is a function
-    found: dict[str, Any] = {}
-    source = Source.of(owner)
-    exec(compile(ast.fix_missing_locations(whole), source.file, "exec"), source.names, found)
-    return found["make"](owner)
 
 
 class _Lookups(ast.NodeTransformer):

@@ -16,6 +16,7 @@ from model_check.behaviour.explain import Focus, body_of, evaluate, narrow, read
 from spec.language import Map, NotEnabled, Protocol, Seq, State, Step, Window, ir
 from spec.language.context import activate
 from spec.language.errors import EmptyChannel, LeavesScope
+from spec.language.live.reading import reading_of, until_read_again
 from spec.language.source import module_tree
 from spec.language.types import BOOL
 from spec.language.values import require, show, sort_key
@@ -134,13 +135,14 @@ def false_helpers(protocol: Protocol, after: State, step: Step) -> list[Refusal]
     return found
 
 
+@until_read_again
 @functools.cache
 def _conditions(protocol: type[Protocol], action: str) -> tuple[str, ...]:
     """The helpers of an action that take all of its parameters, and are true or false."""
     act = protocol.ir.action(action)
     types = [binder.type for binder in act.parameters]
     helpers = dict.fromkeys(item.helper for item in ir.walk_all(act.body) if isinstance(item, ir.Call))
-    return tuple(h.name for h in helpers if [t for _, t in h.parameters] == types and h.body.type == BOOL)
+    return tuple(h.name for h in helpers if hasattr(protocol, h.name) and [t for _, t in h.parameters] == types and h.body.type == BOOL)
 
 
 def _explained(protocol: Protocol, step: Step, error: NotEnabled) -> Refusal:
@@ -170,7 +172,7 @@ def _at(step: Step, focus: Focus, rule: str = "") -> Refusal:
 
 def _in_spec(protocol: Protocol, frame: FrameType) -> bool:
     """Whether a frame runs the spec's own code."""
-    return frame.f_globals.get("__name__") in {cls.__module__ for cls in type(protocol).__mro__ if cls not in Protocol.__mro__}
+    return any(frame.f_globals is read.source.names for read in reading_of(type(protocol)).definitions() if read.owner)
 
 
 @functools.lru_cache(maxsize=64)

@@ -10,6 +10,7 @@ from typing import Any, TypeAlias
 from spec.language import Map, Protocol, Seq, Window, ir
 from spec.language.context import active
 from spec.language.errors import LeavesScope
+from spec.language.live.reading import until_read_again
 from spec.language.types import SetType
 from spec.language.values import Queues, Undefined
 
@@ -196,6 +197,7 @@ def undo(variables: dict[str, Any], change: Change) -> None:
 _LOOKS = (ir.Member, ir.SetDomain, ir.SetOperation, ir.Compare, ir.IsQuorum, ir.IsMajority)
 
 
+@until_read_again
 @functools.cache
 def changed_in_place(cls: type[Protocol]) -> frozenset[str]:
     """The set variables that can change in place.

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 import importlib
-import importlib.util
 import os
-import sys
 import traceback
 from pathlib import Path
 from typing import Any
 
 import spec
+from model_check.behaviour.spec_modules import import_file
 from spec.language import IonianError, Protocol, SpecError
 from spec.language.errors import did_you_mean, nearest_or
+from spec.language.protocol import refresh
 
 GROUPS = {
     "Start here": {
@@ -44,7 +44,9 @@ SHIPPED = tuple(name for group in GROUPS.values() for name in group)
 def find_protocol(reference: str) -> type[Protocol]:
     """The protocol that SPEC names: a shipped one, or `path/to/file.py:Class`. `:Class` may be left out if the file has only one."""
     where, name = _located(reference)
-    return _only(_load(where), name, str(where)) if isinstance(where, Path) else _only(importlib.import_module(where), "", reference)
+    found = _only(_load(where), name, str(where)) if isinstance(where, Path) else _only(importlib.import_module(where), "", reference)
+    refresh(found)
+    return found
 
 
 def file_of(reference: str) -> Path:
@@ -72,50 +74,33 @@ def _located(reference: str) -> tuple[Path | str, str]:
     return f"spec.{module}.protocol" if Path(spec.__file__).with_name(module).is_dir() else f"spec.{module}", ""
 
 
-_loaded: dict[Path, tuple[bytes, Any]] = {}
-
-
 def _load(path: Path) -> Any:
-    """The module in a file. It is loaded again only if the file has changed.
-
-    A second copy would have its own sorts and classes, and would not recognise values of the first. Raises SpecError for a file that cannot be read
-    or imported.
-    """
+    """The module in a file. Raises SpecError for a file that cannot be read or imported."""
     try:
-        text = path.read_bytes()
+        path.read_bytes()
     except OSError as error:
         raise SpecError(f"{path} cannot be read: {error.strerror}") from None
-    if path.resolve() not in _loaded or _loaded[path.resolve()][0] != text:
-        _loaded[path.resolve()] = text, _executed(path)
-    return _loaded[path.resolve()][1]
-
-
-def _executed(path: Path) -> Any:
-    """Execute a file as a new module."""
-    name = f"ionian_spec_{path.stem}"
-    found = importlib.util.spec_from_file_location(name, path.resolve())
-    if found is None or found.loader is None:
+    if path.suffix != ".py":
         raise SpecError(f"{path} is not a Python file; the name of a spec must end in .py")
-    module = importlib.util.module_from_spec(found)
-    sys.modules[name] = module
-    sys.path.insert(0, str(path.resolve().parent))
     try:
-        found.loader.exec_module(module)
+        return import_file(path)
     except IonianError:
         raise
     except SyntaxError as error:
         raise SpecError(f"Python syntax error: {error.msg}", error.filename or str(path), error.lineno or 1, error.offset or 1) from None
     except (Exception, SystemExit) as error:
-        line = next((frame.lineno or 0 for frame in reversed(traceback.extract_tb(error.__traceback__)) if frame.filename == found.origin), 0)
+        line = next((frame.lineno or 0 for frame in reversed(traceback.extract_tb(error.__traceback__)) if frame.filename == str(path.resolve())), 0)
         raise SpecError(f"this file cannot be imported: {type(error).__name__}: {error}", str(path), line, 1) from None
-    finally:
-        sys.path.remove(str(path.resolve().parent))
-    return module
 
 
 def _only(module: Any, name: str, where: str) -> type[Protocol]:
     """The protocol of this name in a module. Without a name, its only one."""
-    classes = {c.__name__: c for c in vars(module).values() if isinstance(c, type) and issubclass(c, Protocol) and c.__module__ == module.__name__}
+    bound = {key: c for key, c in vars(module).items() if isinstance(c, type) and issubclass(c, Protocol) and c is not Protocol}
+    if name in bound:
+        return bound[name]
+    # A class goes by its own name, unless the file has given that to another one.
+    own = {key: c for key, c in bound.items() if c.__module__ == module.__name__}
+    classes = {c.__name__ if bound.get(c.__name__, c) is c else key: c for key, c in own.items()}
     names = ", ".join(classes)
     if not classes:
         raise SpecError(f"{where} has no protocol; write one: class MyProtocol(Protocol)")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 import os
 import re
 import shlex
@@ -98,7 +97,7 @@ def spec_reference(cls: type[Protocol]) -> str:
     """The name of a protocol on the command line: `replicated-log` for a shipped one, `path/to/file.py:Class` for others."""
     if cls.__module__.startswith("spec."):
         return cls.__module__.split(".")[1].replace("_", "-")
-    file = Path(inspect.getfile(cls))
+    file = Path(cls.ir.place.file)
     relative = os.path.relpath(file)
     return f"{file if relative.startswith('..') else relative}:{cls.__name__}"
 

@@ -159,8 +159,8 @@ def violation(protocol: Protocol, name: str, trace: Trace) -> Explanation | None
     state = trace.states[-1]
     if name == DEADLOCK:
         return explain_deadlock(protocol, state) if is_deadlock(protocol, state) else None
-    if name == TYPE_INVARIANT:
-        return None if well_typed(protocol, state) else explain(protocol, name, state)
+    if name == TYPE_INVARIANT and not well_typed(protocol, state):
+        return explain(protocol, name, state)
     prop = next((p for p in protocol.ir.properties if p.name == name), None)
     if prop is None:
         return None

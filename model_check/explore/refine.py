@@ -12,6 +12,7 @@ from model_check.explore.check import Result, search
 from model_check.explore.contract import Options, Progress, Save
 from model_check.explore.interpreter import RefinementMapping
 from spec.language import IonianError, Protocol, State, ir
+from spec.language.protocol import refresh
 
 
 @dataclass(kw_only=True, repr=False)
@@ -76,6 +77,7 @@ def refine(
     progress: Callable[[Progress], None] | None = None,
 ) -> RefinementResult:
     """Explore a protocol at its scope and check every step against the abstract protocol: `refine(Paxos(scope), Voting)`."""
+    refresh(protocol)
     mapping = mapping_to(type(protocol), abstract)
     options = Options(
         engine=engine,

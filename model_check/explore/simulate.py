@@ -13,6 +13,7 @@ from model_check.explore.contract import Progress, interruptible, with_some_engi
 from model_check.explore.random_walks import Task, Walked
 from model_check.explore.random_walks import walk as walk_by_interpreter
 from spec.language import IonianError, Protocol
+from spec.language.protocol import refresh
 
 
 @dataclass(kw_only=True, repr=False)
@@ -48,6 +49,7 @@ def simulate(
 
     Raises IonianError for arguments that do not fit the protocol, and SpecError if an expression of the spec has no value.
     """
+    refresh(protocol)
     check_names("engine", (engine,), ENGINES)
     if walks < 1 or steps < 1:
         raise IonianError(f"walks ({walks}) and steps ({steps}) must be at least 1")

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, TypeAlias
 
 from model_check.behaviour.evaluation import successors
 from spec.language import IonianError, Protocol, State
+from spec.language.protocol import refresh
 
 if TYPE_CHECKING:
     import networkx as nx
@@ -19,6 +20,7 @@ def state_graph(protocol: Protocol, limit: int = 200_000) -> Graph:
     A node has `state`, `depth` and `initial`. An edge has `action` (its name), `step` and `label`. Raises IonianError if there are more than
     `limit` states.
     """
+    refresh(protocol)
     import networkx as nx  # noqa: PLC0415  # slow to import, and no check needs it
 
     graph: Graph = nx.MultiDiGraph(name=repr(protocol), protocol=protocol)

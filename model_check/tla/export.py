@@ -6,6 +6,7 @@ from model_check.behaviour.history import unread_history, without_history
 from model_check.tla.comments import block, prose
 from model_check.tla.module import Module
 from spec.language import Protocol, ir
+from spec.language.protocol import refresh
 from spec.language.types import SortType
 from spec.quorums import symmetric
 
@@ -20,6 +21,7 @@ def export(protocol: Protocol, symmetry: bool = False, mapping: ir.Refinement | 
 
     Raises SpecError if the protocol has a name that TLA+ does not allow.
     """
+    refresh(protocol)
     ignored = unread_history(protocol.ir, *protocol.ir.properties, *([mapping] if mapping else []))
     module = Module(without_history(protocol, ignored), mapping)
     if module.abstract is not None:

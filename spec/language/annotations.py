@@ -11,7 +11,7 @@ from typing import Any, NoReturn
 
 from spec.language import values
 from spec.language.errors import nearest_or
-from spec.language.source import Source
+from spec.language.source import Source, class_text
 from spec.language.types import (
     BOOL,
     INT,
@@ -224,10 +224,10 @@ _open: list[type] = []
 """The records that are being read."""
 
 
-@functools.cache
+@functools.lru_cache(maxsize=1024)
 def _read_record(cls: type) -> RecordType:
-    source = Source.of(cls)
-    tree = source.class_tree(cls.__name__)
+    text = class_text(cls)
+    source, tree = text.source, text.tree
     if not getattr(cls, "__dataclass_params__").frozen or any(dataclasses.is_dataclass(base) for base in cls.__mro__[1:]):  # noqa: B009  # unknown to type checkers
         source.error(tree, f"`{cls.__name__}` is a dataclass, not a record", "decorate it with @record alone, and give it no base class")
     fields: list[tuple[str, Type]] = []

@@ -10,7 +10,9 @@ import linecache
 from collections.abc import Iterator
 
 from spec.language import ir, values
-from spec.language.source import Source, module_tree
+from spec.language.live.functions import Definition, read_function
+from spec.language.live.marks import Mark, generated, is_generated
+from spec.language.source import class_text, module_tree
 
 _ACTIONS = {
     "loss": '''
@@ -38,7 +40,7 @@ def reorder_{name}(self, {parameters}, i: ChannelSlot) -> None:
 }
 
 
-def add_faults(cls: type, variable: ir.Variable) -> Iterator[tuple[Source, ast.FunctionDef]]:
+def add_faults(cls: type, variable: ir.Variable) -> Iterator[Definition]:
     """Give a protocol class one action for each fault of a variable's channels. Yields their definitions, for the parser."""
     keys = ["sender", "receiver"][-len(variable.keys) :]
     sorts = {key.title(): type_.cls for key, type_ in zip(keys, variable.keys, strict=True)}
@@ -55,5 +57,11 @@ def add_faults(cls: type, variable: ir.Variable) -> Iterator[tuple[Source, ast.F
         (tree,) = module_tree(file).body
         assert isinstance(tree, ast.FunctionDef)
         exec(compile(text, file, "exec"), names)
-        setattr(cls, tree.name, names[tree.name])
-        yield Source(file, names), tree
+        for owner in cls.__mro__:
+            if tree.name in vars(owner) and not is_generated(vars(owner)[tree.name]):
+                place = class_text(owner).place_of(tree.name)
+                raise place.error(f"a fault of `{variable.name}` already has the name `{tree.name}`; choose another name")
+        setattr(cls, tree.name, generated(names[tree.name]))
+        definition = read_function(names[tree.name], tree.name)
+        definition.owner, definition.mark = cls, Mark("action")
+        yield definition

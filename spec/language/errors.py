@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import difflib
 import functools
+import inspect
 import os
 from collections.abc import Iterable
 from pathlib import Path
@@ -47,6 +48,16 @@ def short_path(file: str) -> str:
 def _relative_to(current: str, file: str) -> str:
     path = Path(file)
     return next((str(path.relative_to(folder)) for folder in (current, _INSTALLED) if path.is_relative_to(folder)), file)
+
+
+def running_line(module: str) -> int:
+    """The line at which the import of a module stands; 0 if it is not being imported."""
+    frame = inspect.currentframe()
+    while frame is not None:
+        if frame.f_code.co_name == "<module>" and frame.f_globals.get("__name__") == module:
+            return frame.f_lineno
+        frame = frame.f_back
+    return 0
 
 
 def did_you_mean(name: str, known: Iterable[str]) -> str:

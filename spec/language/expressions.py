@@ -66,7 +66,7 @@ class ExpressionParser(Arithmetic):
             return self._map_call(node, expected)
         if isinstance(function, type):
             return self._construct(node, function)
-        if inspect.isfunction(function) and not function.__module__.startswith("spec.language"):
+        if inspect.isfunction(function) and not function.__globals__.get("__name__", "").startswith("spec.language"):
             return self._helper(node, self.definitions.function(function), primed=False)
         fixes = {
             "set": "write Set() or Set({a, b})",

@@ -1,15 +1,15 @@
-"""A protocol class, read once into its IR."""
+"""A protocol class, read into its IR."""
 
 from __future__ import annotations
 
 import ast
 import copy
 import inspect
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from itertools import takewhile
-from typing import Any
+from types import FunctionType
 
 from spec.language import ir
 from spec.language.annotations import is_constant, read_type, read_value_type, read_variable
@@ -18,38 +18,40 @@ from spec.language.channels import add_faults
 from spec.language.checks import check_protocol
 from spec.language.environment import Environment
 from spec.language.errors import SpecError, nearest_or
-from spec.language.source import Source, docstring, without_docstring
+from spec.language.live.functions import Definition, read_function
+from spec.language.live.marks import PROPERTY_KINDS
+from spec.language.live.members import Declaration, Members
+from spec.language.live.reading import Reading
+from spec.language.source import Source, class_text, docstring, without_docstring
 from spec.language.statements import BodyParser
 from spec.language.types import BOOL, EnumType, SetType, SortType, Type, closure
 from spec.language.values import rule_id
 
-_INSTANCE_NAMES = frozenset({"context", "deadlock", "quorum_systems", "scope", "without"})
 _EXTENSION = "after super(), an action may only set history variables and variables of its own class"
-_PROPERTY_KINDS = ("invariant", "action_property", "witness", "may_end", *ir.TEMPORAL, "constraint", "lemma")
-_DECORATORS = ("action", "refines", *_PROPERTY_KINDS, "lane")
 
 
 class Definitions:
     """What the class and its bases define: variables, methods, rules; helpers are parsed on demand."""
 
-    def __init__(self) -> None:
+    def __init__(self, members: Members) -> None:
+        self.members = members
         self.variables: dict[str, ir.Variable] = {}
         self.constants: dict[str, str] = {}
         """The description of each constant of the scope."""
         self.refused: dict[str, SpecError] = {}
         """The variables whose declarations are refused. Their use is no new error."""
-        self.owners: dict[str, Source] = {}
+        self.owners: dict[str, type] = {}
         """The class that declares each variable."""
-        self.functions: dict[str, tuple[Source, ast.FunctionDef]] = {}
-        self.extended: dict[ast.FunctionDef, tuple[Source, ast.FunctionDef]] = {}
-        self.replacing: set[ast.FunctionDef] = set()
-        """The methods of variants: they may change what the methods of their base classes do."""
+        self.methods = members.methods
+        self.functions: dict[FunctionType, Definition] = {}
+        """The helpers outside the class."""
+        self.numbers: dict[str, int] = {}
         self.rules: dict[str, str] = {}
         self.named_elements: list[ir.Const | ir.Constant] = []
         self.errors: list[SpecError] = []
         """What the language refuses. The parser goes on behind it where this cannot lead to further errors."""
-        self._parsed: dict[str, ir.Helper | ir.Procedure] = {}
-        self._open: list[str] = []
+        self._parsed: dict[Definition, ir.Helper | ir.Procedure] = {}
+        self._open: list[Definition] = []
 
     @contextmanager
     def noting(self) -> Iterator[None]:
@@ -72,23 +74,44 @@ class Definitions:
         self.named_elements += [found] if number else []
         return found
 
+    def number(self, name: str) -> int | None:
+        """The value of `self.LIMIT`, where the class has `LIMIT = 3` or `LIMIT = True`."""
+        if name in self.variables or name in self.constants:
+            return None
+        value = inspect.getattr_static(self.members.cls, name, None)
+        if not isinstance(value, int) or type(value) not in (int, bool):
+            return None
+        self.numbers[name] = value
+        return value
+
     def method(self, source: Source, node: ast.AST, name: str) -> ir.Helper | ir.Procedure:
         """The helper or procedure of that name."""
-        if name not in self.functions:
-            callable_ = [known for known, (_, tree) in self.functions.items() if not decoration(tree)]
+        if name not in self.methods:
+            if name in self.members.unreadable:
+                raise self.members.unreadable[name]
+            callable_ = [known for known, method in self.methods.items() if not method.kind]
             source.error(node, f"unknown method `{name}`", nearest_or(name, callable_, "define it in the protocol"))
-        where, tree = self.functions[name]
-        if decoration(tree):
-            kind = "sets the initial state" if name == "init" else f"is marked @{decoration(tree)}"
+        method = self.methods[name]
+        if method.kind:
+            kind = "sets the initial state" if name == "init" else f"is marked @{method.kind}"
             source.error(node, f"`{name}` {kind}, so nothing can call it", "move the shared part to a method without a decorator")
-        return self._helper(name, where, tree, method=True)
+        return self._helper(method, method=True)
 
-    def function(self, function: Callable[..., Any]) -> ir.Helper | ir.Procedure:
-        """The helper that a module-level function defines."""
-        where = Source.of(function)
-        return self._helper(f"{function.__module__}.{function.__name__}", where, where.function_tree(function), method=False)
+    def function(self, function: FunctionType) -> ir.Helper | ir.Procedure:
+        """The helper that a function outside the class defines. It gets a name that no other helper has."""
+        if function not in self.functions:
+            name, taken = function.__name__, {*self.methods, *(other.tree.name for other in self.functions.values())}
+            while name in taken:
+                name += "_"
+            self.functions[function] = read_function(function, name)
+        return self._helper(self.functions[function], method=False)
 
-    def _helper(self, key: str, source: Source, tree: ast.FunctionDef, method: bool) -> ir.Helper | ir.Procedure:
+    def unused(self) -> set[str]:
+        """The functions of mixins that nothing has called."""
+        return {name for name, method in self.methods.items() if not method.kind and method not in self._parsed}
+
+    def _helper(self, key: Definition, method: bool) -> ir.Helper | ir.Procedure:
+        source, tree = key.source, key.tree
         if key in self._open:
             source.error(tree, f"`{tree.name}` calls itself", "use all(...), any(...), sum(...), min(...) or max(...) instead of recursion")
         if key not in self._parsed:
@@ -118,24 +141,6 @@ class Definitions:
         return ir.Helper(tree.name, tuple(parameters), expression, doc, place)
 
 
-def decoration(tree: ast.FunctionDef) -> str:
-    """The language's decorator on a method, empty for a helper."""
-    for decorator in tree.decorator_list:
-        head = decorator.func if isinstance(decorator, ast.Call) else decorator
-        name = head.attr if isinstance(head, ast.Attribute) else head.id if isinstance(head, ast.Name) else ""
-        if name in _DECORATORS:
-            return name
-    return "init" if tree.name == "init" else ""
-
-
-def check_decorators(source: Source, tree: ast.FunctionDef) -> None:
-    """Refuse decorators that are not the language's, and more than one."""
-    if tree.decorator_list and (not decoration(tree) or len(tree.decorator_list) > 1):
-        node = tree.decorator_list[-1]
-        known = ", ".join(f"@{name}" for name in _DECORATORS)
-        source.error(node, f"`@{ast.unparse(node)}` is not allowed on `{tree.name}`", f"a method has at most one of {known}")
-
-
 def check_signature(source: Source, tree: ast.FunctionDef, method: bool = True) -> None:
     """Refuse parameters that are not plain and positional."""
     given = tree.args
@@ -156,50 +161,62 @@ def _annotation(source: Source, argument: ast.arg) -> ast.expr:
 
 def _definitions(cls: type, base: type) -> Definitions:
     """What a class and its bases define, and the actions for the faults of its channels."""
-    definitions = Definitions()
-    for owner in reversed(cls.__mro__):
-        if issubclass(owner, base) and owner is not base:
-            source = Source.of(owner)
-            changed = set(definitions.extended)
-            _collect(source, owner.__name__, definitions, frozenset(dir(base)) | _INSTANCE_NAMES)
-            if getattr(owner, "is_variant", False):
-                definitions.replacing |= definitions.extended.keys() - changed
+    definitions = Definitions(Members(cls, base))
+    for declared in definitions.members.declarations:
+        try:
+            _declare(definitions, declared)
+        except SpecError as error:
+            definitions.errors.append(error)
+            definitions.refused[declared.name] = error
     for variable in (v for v in definitions.variables.values() if v.faults):
-        for where, fault in add_faults(cls, variable):
-            if fault.name in definitions.functions:
-                source, own = definitions.functions[fault.name]
-                source.error(own, f"a fault of `{variable.name}` already has the name `{fault.name}`", "choose another name")
-            definitions.functions[fault.name] = where, fault
+        definitions.methods |= {fault.tree.name: fault for fault in add_faults(cls, variable)}
     return definitions
 
 
 def parse_protocol(cls: type, base: type) -> ir.ProtocolIR:
     """The IR of a protocol class; SpecError with all that the language refuses."""
-    definitions, source = _definitions(cls, base), Source.of(cls)
-    tree = source.class_tree(cls.__name__)
+    return read_protocol(cls, base).ir
+
+
+def read_protocol(cls: type, base: type) -> Reading:
+    """The IR of a protocol class, and the objects that it was made from."""
+    definitions = _definitions(cls, base)
+    found = _protocol(cls, definitions)
+    types = _types(*found.variables, found.init, *found.actions, *found.properties)
+    found = replace(found, sorts=tuple(sorted((t for t in types if isinstance(t, SortType)), key=lambda s: s.name)))
+    check_protocol(found)
+    types += _types(*(value for mapping in found.refinements for _, value in mapping.assignments))
+    unused = definitions.unused()
+    methods = {name: method for name, method in definitions.methods.items() if name not in unused}
+    return Reading(found, methods, list(definitions.functions.values()), definitions.numbers, types)
+
+
+def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
+    """The IR without its sorts."""
+    source, tree = class_text(cls).source, class_text(cls).tree
     with definitions.noting():
-        if "init" not in definitions.functions:
+        if "init" not in definitions.methods:
             if definitions.errors:
                 raise definitions.errors[0]
             source.error(tree, f"{cls.__name__} has no initial state", "add a method `def init(self) -> None` that sets every variable")
-        init = _action(definitions, *definitions.functions["init"])
+        init = _action(definitions, definitions.methods["init"])
     actions, properties, refinements = [], [], []
     lane: tuple[str, SortType] | None = None
-    for where, function in definitions.functions.values():
+    for name, method in definitions.methods.items():
         with definitions.noting():
-            match decoration(function):
+            match method.kind:
                 case "action":
-                    actions.append(_action(definitions, where, function))
+                    actions.append(_action(definitions, method))
                 case "lane":
-                    lane = function.name, _lane_sort(where, function)
+                    lane = name, _lane_sort(method.source, method.tree)
                 case "refines":
-                    refinements.append(_refinement(definitions, where, function))
+                    refinements.append(_refinement(definitions, method))
                 case kind if kind in ir.TEMPORAL:
-                    properties.append(_temporal(definitions, where, function, kind))
-                case kind if kind in _PROPERTY_KINDS:
-                    properties.append(_property(definitions, where, function, kind))
-                case "":
-                    definitions.method(where, function, function.name)
+                    properties.append(_temporal(definitions, method.source, method.tree, kind))
+                case kind if kind in PROPERTY_KINDS:
+                    properties.append(_property(definitions, method))
+                case "" if name in definitions.members.roots:
+                    definitions.method(method.source, method.tree, name)
     if definitions.errors:
         raise SpecError.of(definitions.errors)
     if not definitions.variables:
@@ -207,10 +224,10 @@ def parse_protocol(cls: type, base: type) -> ir.ProtocolIR:
     if not actions:
         source.error(tree, f"{cls.__name__} has no actions", "add a method marked @action")
     variables = tuple(definitions.variables.values())
-    found = ir.ProtocolIR(
+    return ir.ProtocolIR(
         name=cls.__name__,
         doc=docstring(tree),
-        sorts=_sorts(*variables, init, *actions, *properties),
+        sorts=(),
         variables=variables,
         constants=tuple(definitions.constants.items()),
         init=replace(init, body=(*(_emptied(v) for v in variables if v.channels), *init.body)),
@@ -222,8 +239,6 @@ def parse_protocol(cls: type, base: type) -> ir.ProtocolIR:
         lane=lane,
         place=source.place(tree),
     )
-    check_protocol(found)
-    return found
 
 
 def _emptied(channels: ir.Variable) -> ir.Statement:
@@ -233,62 +248,32 @@ def _emptied(channels: ir.Variable) -> ir.Statement:
     return ir.Store(variable=channels.name, keys=(), value=empty, place=channels.place)
 
 
-def _sorts(*definitions: ir.Variable | ir.Action | ir.Property) -> tuple[SortType, ...]:
-    """All sorts that some definitions mention, by name."""
+def _types(*definitions: ir.Variable | ir.Action | ir.Property | ir.Expr) -> list[Type]:
+    """All types that some definitions mention."""
     typed = (item for item in ir.walk_all(definitions) if isinstance(item, (ir.Variable, ir.Expr, ir.Binder)))
-    types = {item.of if isinstance(item, ir.SortSize) else item.type for item in typed}
-    return tuple(sorted((t for t in closure(types) if isinstance(t, SortType)), key=lambda s: s.name))
+    return closure(dict.fromkeys(item.of if isinstance(item, ir.SortSize) else item.type for item in typed))
 
 
-def _collect(source: Source, name: str, definitions: Definitions, reserved: frozenset[str]) -> None:
-    """Enter the variables and methods of one class; `reserved` are the names that every protocol has."""
-    body = source.class_tree(name).body
-    seen: set[str] = set()
-    for i, item in enumerate(body):
-        match item:
-            case ast.AnnAssign(target=ast.Name(id=defined), annotation=annotation):
-                if isinstance(annotation, ast.Subscript) and ast.unparse(annotation.value).endswith("ClassVar"):
-                    continue
-                try:
-                    _declare(definitions, source, item, defined, body[i + 1 : i + 2])
-                except SpecError as error:
-                    definitions.errors.append(error)
-                    definitions.refused[defined] = error
-            case ast.FunctionDef(name=defined):
-                check_decorators(source, item)
-                if defined in definitions.functions:
-                    definitions.extended[item] = definitions.functions[defined]
-                definitions.functions[defined] = (source, item)
-            case ast.AsyncFunctionDef():
-                source.error(item, f"`async def {item.name}` is not allowed in a spec", f"an action is atomic: write `def {item.name}`")
-            case ast.Assign() | ast.Pass() | ast.Expr(value=ast.Constant()):
-                continue
-            case _:
-                text = ast.unparse(item).splitlines()[0]
-                source.error(item, f"`{text}` is not allowed in the class body of a protocol", "only variables (name: type) and methods are")
-        if defined in seen or (defined in definitions.variables and defined in definitions.functions):
-            source.error(item, f"`{defined}` is defined twice", "rename one of the two")
-        if defined in reserved:
-            source.error(item, f"Ionian uses the name `{defined}` itself", "choose another name")
-        seen.add(defined)
-
-
-def _declare(definitions: Definitions, source: Source, item: ast.AnnAssign, name: str, following: list[ast.stmt]) -> None:
+def _declare(definitions: Definitions, declared: Declaration) -> None:
     """Enter a state variable or a constant; the literal below it, if any, documents it."""
+    source, item, name, following = declared.source, declared.line, declared.name, declared.following
     doc = "".join(inspect.cleandoc(str(s.value.value)) for s in following if isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))
     if is_constant(source, item.annotation):
         if item.value is not None:
             source.error(item.value, f"the constant `{name}` has a value here", f"set it in `default_scope`: Scope({name}={ast.unparse(item.value)})")
+        if name in dir(definitions.members.base):
+            source.error(item, f"Ionian uses the name `{name}` itself", "choose another name")
         definitions.constants[name] = doc
         return
     if item.value is not None:
         source.error(item.value, f"the variable `{name}` has a value in the class body", f"set it in `init`: self.{name} = {ast.unparse(item.value)}")
     kind, type_, faults = read_variable(source, item.annotation)
     definitions.variables[name] = ir.Variable(name, type_, kind, doc, source.place(item), faults)
-    definitions.owners[name] = source
+    definitions.owners[name] = declared.owner
 
 
-def _action(definitions: Definitions, source: Source, tree: ast.FunctionDef) -> ir.Action:
+def _action(definitions: Definitions, method: Definition) -> ir.Action:
+    source, tree = method.source, method.tree
     check_signature(source, tree)
     arguments = tree.args.args
     if tree.returns is not None and ast.unparse(tree.returns) != "None":
@@ -298,7 +283,7 @@ def _action(definitions: Definitions, source: Source, tree: ast.FunctionDef) -> 
     types = [_parameter_type(source, node) for _, node in annotated]
     names = [env.bind(name, type_) for (name, _), (type_, _) in zip(annotated, types, strict=True)]
     errors = len(definitions.errors)
-    body = _body(definitions, source, tree, env)
+    body = _body(definitions, method, env)
     parameters: list[ir.Binder] = []
     for (_, node), name, (type_, domain) in zip(annotated, names, types, strict=True):
         chosen = domain or _membership_domain(body, name, [p.name for p in parameters])
@@ -312,13 +297,19 @@ def _action(definitions: Definitions, source: Source, tree: ast.FunctionDef) -> 
                 f"start the action with require({name} in self.x), where x is a set of them",
             )
         parameters.append(ir.Binder(name, type_, chosen))
-    return ir.Action(tree.name, tuple(parameters), tuple(body), docstring(tree), source.place(tree), _caption(definitions, source, tree))
+    return ir.Action(tree.name, tuple(parameters), tuple(body), docstring(tree), source.place(tree), _caption(method))
 
 
-def _caption(definitions: Definitions, source: Source, tree: ast.FunctionDef) -> str:
-    """An action's caption, or that of the action that it extends."""
-    above = definitions.extended.get(tree)
-    return read_caption(source, tree) or ("" if above is None else _caption(definitions, *above))
+def _caption(method: Definition) -> str:
+    """An action's caption, or that of the action that it extends, if this has the same parameters."""
+    own = read_caption(method.source, method.tree) if method.kind == "action" else ""
+    if own or method.above is None or _parameter_names(method.above) != _parameter_names(method):
+        return own
+    return _caption(method.above)
+
+
+def _parameter_names(method: Definition) -> list[str]:
+    return [argument.arg for argument in method.tree.args.args]
 
 
 def _lane_sort(source: Source, tree: ast.FunctionDef) -> SortType:
@@ -329,16 +320,16 @@ def _lane_sort(source: Source, tree: ast.FunctionDef) -> SortType:
     source.error(tree, f"`{tree.name}` does not sum up an element of a sort", "write `def summary(self, n: Node) -> str`")
 
 
-def _body(definitions: Definitions, source: Source, tree: ast.FunctionDef, env: Environment) -> list[ir.Statement]:
+def _body(definitions: Definitions, method: Definition, env: Environment) -> list[ir.Statement]:
     """An action's statements. A call of `super()` stands for the statements of the same action in the base class."""
+    source, tree, above = method.source, method.tree, method.above
     statements = without_docstring(tree.body)
     parameters = [a.arg for a in tree.args.args[1:]]
     call = f"super().{tree.name}({', '.join(parameters)})"
-    above = definitions.extended.get(tree)
     at = next((i for i, s in enumerate(statements) if ast.unparse(s) == call), None)
     parser = BodyParser(source, definitions, env)
     if at is None:
-        if above is not None and decoration(above[1]) in ("action", "init") and tree not in definitions.replacing:
+        if above is not None and above.kind in ("action", "init") and not method.may_replace:
             source.error(
                 tree,
                 f"`{tree.name}` would replace the method of the base class",
@@ -347,27 +338,28 @@ def _body(definitions: Definitions, source: Source, tree: ast.FunctionDef, env: 
         return list(parser.block(tree.body))
     if above is None:
         source.error(statements[at], f"no base class has `{tree.name}`", "remove this call")
-    if [a.arg for a in above[1].args.args[1:]] != parameters:
+    if [a.arg for a in above.tree.args.args[1:]] != parameters:
         source.error(
-            tree, f"`{tree.name}` has other parameters than in the base class", f"write def {tree.name}({', '.join(a.arg for a in above[1].args.args)})"
+            tree, f"`{tree.name}` has other parameters than in the base class", f"write def {tree.name}({', '.join(a.arg for a in above.tree.args.args)})"
         )
-    inherited = _body(definitions, *above, env)
+    check_signature(above.source, above.tree)
+    inherited = _body(definitions, above, env)
     # CPython evaluates the locals before all guards. Only the guards that may give a parameter its values must stay in front.
     leading = takewhile(lambda s: isinstance(s, ir.Require), inherited)
     guards = max((i for i, s in enumerate(leading, start=1) if isinstance(s, ir.Require) and isinstance(s.condition, ir.Member)), default=0)
     with env.inner():
         before = parser.statements(statements[:at])
         added = parser.statements(statements[at + 1 :])
-    _check_extension(definitions, source, tree, before, added)
+    _check_extension(definitions, method, before, added)
     return [*inherited[:guards], *before, *inherited[guards:], *added]
 
 
-def _check_extension(definitions: Definitions, source: Source, tree: ast.FunctionDef, before: list[ir.Statement], added: list[ir.Statement]) -> None:
+def _check_extension(definitions: Definitions, method: Definition, before: list[ir.Statement], added: list[ir.Statement]) -> None:
     """Refuse whatever could change what the extended action does: only locals before it, only history and the class's own variables after it.
 
     A variant may do everything after it.
     """
-    name, replacing = tree.name, tree in definitions.replacing
+    name, replacing = method.tree.name, method.may_replace
     for statement in before:
         if not isinstance(statement, ir.Let):
             raise statement.place.error(f"`{name}` changes a variable or adds a guard before it calls super(); move this line below the call")
@@ -375,14 +367,14 @@ def _check_extension(definitions: Definitions, source: Source, tree: ast.Functio
         if isinstance(item, ir.Require):
             raise item.place.error(f"`{name}` adds a guard to the action of the base class; {_EXTENSION}")
         if isinstance(item, (ir.Store, ir.Insert, ir.Remove)) and definitions.variables[item.variable].kind != "history":
-            if definitions.owners[item.variable] is source:
+            if definitions.members.adds(method, definitions.owners[item.variable]):
                 continue
             raise item.place.error(f"`{name}` sets `{item.variable}`, a variable of the base class; {_EXTENSION}")
 
 
 def _parameter_type(source: Source, node: ast.expr) -> tuple[Type, ir.Domain | None]:
     """A parameter's type, and its domain where the type alone gives it."""
-    if isinstance(node, ast.Subscript) and ast.unparse(node.value).split(".")[-1] == "Quorum":
+    if isinstance(node, ast.Subscript) and source.original_name(node.value) == "Quorum":
         sort = read_type(source, node.slice)
         if not isinstance(sort, SortType) or sort.ordered:
             source.error(node, f"`{sort}` has no quorums", "only an unordered sort has quorums, such as Node")
@@ -408,7 +400,8 @@ def _membership_domain(body: list[ir.Statement], name: str, earlier: list[str]) 
     return None
 
 
-def _property(definitions: Definitions, source: Source, tree: ast.FunctionDef, kind: str) -> ir.Property:
+def _property(definitions: Definitions, method: Definition) -> ir.Property:
+    source, tree, kind = method.source, method.tree, method.kind
     check_signature(source, tree)
     names, called = [a.arg for a in tree.args.args], f"the {kind.replace('_', ' ')} `{tree.name}`"
     on_step = len(names) == 2
@@ -419,7 +412,7 @@ def _property(definitions: Definitions, source: Source, tree: ast.FunctionDef, k
         source.error(tree.returns, f"{called} returns {ast.unparse(tree.returns)}", "a property is true or false: write `-> bool`")
     env = Environment({name: i == 1 for i, name in enumerate(names)}, in_action=False)
     body = BodyParser(source, definitions, env).value_body(tree.body, BOOL, tree)
-    topic = _topic(source, tree) if kind == "lemma" else ""
+    topic = _topic(method) if kind == "lemma" else ""
     return ir.Property(tree.name, "invariant" if kind == "lemma" else kind, on_step, body, docstring(tree), source.place(tree), topic)
 
 
@@ -457,22 +450,23 @@ def _side(source: Source, tree: ast.FunctionDef, side: int) -> list[ast.stmt]:
     return changed.body
 
 
-def _topic(source: Source, tree: ast.FunctionDef) -> str:
-    match tree.decorator_list[0]:
-        case ast.Call(args=[ast.Constant(value=str() as topic)], keywords=[]) if topic.strip():
-            return topic
-        case decorator:
-            source.error(decorator, f"the lemma `{tree.name}` has no topic", 'write one in quotes: @lemma("votes")')
+def _topic(method: Definition) -> str:
+    topic = method.mark.argument if method.mark else None
+    if not isinstance(topic, str) or not topic.strip():
+        decorator = next(iter(method.tree.decorator_list), method.tree)
+        method.source.error(decorator, f"the lemma `{method.tree.name}` has no topic", 'write one in quotes: @lemma("votes")')
+    return topic
 
 
-def _refinement(definitions: Definitions, source: Source, tree: ast.FunctionDef) -> ir.Refinement:
-    decorator = tree.decorator_list[0]
-    if not (isinstance(decorator, ast.Call) and len(decorator.args) == 1 and isinstance(decorator.args[0], ast.Name)):
+def _refinement(definitions: Definitions, method: Definition) -> ir.Refinement:
+    source, tree = method.source, method.tree
+    target = method.mark.argument if method.mark else None
+    if target is None or isinstance(target, str):
         source.error(tree, "`@refines` does not name a protocol", "write @refines(Voting)")
-    abstract = decorator.args[0].id
-    target = source.names.get(abstract)
+    abstract = getattr(target, "__name__", repr(target))
     target_ir: ir.ProtocolIR | None = getattr(target, "ir", None)
     if not isinstance(target, type) or target_ir is None:
+        decorator = next(iter(tree.decorator_list), tree)
         source.error(decorator, f"`{abstract}` is not a protocol", "name the protocol that this one refines, and import it")
     check_signature(source, tree)
     if len(tree.args.args) != 1:
@@ -481,7 +475,7 @@ def _refinement(definitions: Definitions, source: Source, tree: ast.FunctionDef)
     parser = BodyParser(source, definitions, env)
     statement, *more = without_docstring(tree.body) or tree.body
     call = statement.value if isinstance(statement, ast.Return) and not more else None
-    if not (isinstance(call, ast.Call) and ast.unparse(call.func) == f"{abstract}.state_of" and not call.args):
+    if not (isinstance(call, ast.Call) and source.value_of(call.func) == getattr(target, "state_of", None) and not call.args):
         source.error(
             statement,
             f"a refinement mapping is one line that returns a state of {abstract}",

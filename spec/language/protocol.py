@@ -10,13 +10,17 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
+from types import FunctionType
 from typing import Any, ClassVar, Self, TypeVar, cast, overload
 
 from spec.language import ir as tree
 from spec.language.context import Context, QuorumSystem, Scope, activate, active
-from spec.language.errors import NotEnabled, ScopeError, SpecError, did_you_mean, short_path
-from spec.language.parser import parse_protocol
-from spec.language.source import Source
+from spec.language.errors import NotEnabled, ScopeError, SpecError, did_you_mean, running_line, short_path
+from spec.language.live.marks import Mark, generated
+from spec.language.live.reading import clear_caches, members_of, reading_of, until_read_again
+from spec.language.live.witness import compare
+from spec.language.parser import read_protocol
+from spec.language.source import class_text
 from spec.language.types import SortType, elements_of
 from spec.language.values import ChannelSlot, Map, Seq, quorums, rule_id, show, sort_key, subsets
 from spec.quorums import majorities
@@ -37,56 +41,52 @@ def action(method: F | str, /) -> F | Callable[[F], F]:
 
     `@action("{n} times out")` gives it a caption for counterexamples (`spec/language/captions.py`).
     """
-    return method if callable(method) else _marked
-
-
-def _marked(method: F) -> F:
-    return method
+    return Mark("action")(method) if callable(method) or hasattr(method, "__get__") else Mark("action", method)
 
 
 def lane(method: F) -> F:
     """A plain Python method that sums up what one node holds in a few characters: a cell of a counterexample, whose lanes are the nodes."""
-    return method
+    return Mark("lane")(method)
 
 
 def invariant(method: F) -> F:
     """A state predicate that must hold in every reachable state."""
-    return method
+    return Mark("invariant")(method)
 
 
 def action_property(method: F) -> F:
     """A predicate of a state and the one after it that must hold for every step."""
-    return method
+    return Mark("action_property")(method)
 
 
 def witness(method: F) -> F:
     """A predicate of states (or steps) that must be true somewhere: guards against a vacuous verdict."""
-    return method
+    return Mark("witness")(method)
 
 
 def constraint(method: F) -> F:
     """A state predicate that bounds a search when named: states that fail it are not expanded."""
-    return method
+    return Mark("constraint")(method)
 
 
 def may_end(method: F) -> F:
     """A state predicate that says where the protocol may end. Any other state without a possible step is a deadlock."""
-    return method
+    return Mark("may_end")(method)
 
 
 def infinitely_often(method: F) -> F:
     """A state predicate that every fair behaviour makes true again and again."""
-    return method
+    return Mark("infinitely_often")(method)
 
 
 def eventually_always(method: F) -> F:
     """A state predicate that from some time on is always true, in every fair behaviour."""
-    return method
+    return Mark("eventually_always")(method)
 
 
 def eventually(method: F) -> F:
     """A state predicate that every fair behaviour makes true at some time."""
-    return method
+    return Mark("eventually")(method)
 
 
 def leads_to(method: F) -> F:
@@ -94,17 +94,22 @@ def leads_to(method: F) -> F:
 
     Like every temporal property, the method may have parameters. The property must then hold for each choice of them.
     """
-    return method
+    return Mark("leads_to")(method)
 
 
 def lemma(topic: str) -> Callable[[F], F]:
     """An invariant that a proof rests on, under the topic that it belongs to."""
-    return _marked
+    return _with_argument("lemma", topic)
 
 
 def refines(abstract: type[Protocol]) -> Callable[[F], F]:
     """A refinement mapping: the state of the abstract protocol as a function of this one's."""
-    return _marked
+    return _with_argument("refines", abstract)
+
+
+def _with_argument(kind: str, argument: object) -> Callable[[F], F]:
+    """A decorator. If the spec has left its argument out, the method comes instead, and the parser says so."""
+    return Mark(kind)(argument) if isinstance(argument, FunctionType) else Mark(kind, argument)
 
 
 class State:
@@ -215,12 +220,8 @@ class Protocol:
         if isinstance(vars(cls).get("ir"), tree.ProtocolIR):
             return  # derived from a spec by a program
         cls.is_variant = variant
-        cls.ir = parse_protocol(cls, Protocol)
-        cls.syntax_tree = Source.of(cls).class_tree(cls.__name__)
-        for name, _ in cls.ir.constants:
-            if name in cls.sort_names():
-                raise cls.ir.place.error(f"the scope would have a sort and a constant called `{name}`; rename one of the two")
-            setattr(cls, name, _constant(name))
+        type.__setattr__(cls, "__line__", running_line(cls.__module__))
+        _read(cls)
 
     def __init__(
         self,
@@ -229,6 +230,8 @@ class Protocol:
         without: tuple[str, ...] = (),
         quorums: Mapping[str, QuorumSystem] | None = None,
     ) -> None:
+        refresh(type(self))
+        self.__read__ = reading_of(type(self))
         self.scope = self._complete(scope)
         self.without = frozenset(self.rule_named(name) for name in without)
         self.quorum_systems = dict(quorums or {})
@@ -240,6 +243,7 @@ class Protocol:
         self._maps = self._maps_by_action()
 
     @classmethod
+    @until_read_again
     @functools.cache
     def _maps_by_action(cls) -> dict[str, frozenset[str]]:
         """For each action, the map variables to whose entries it assigns."""
@@ -415,9 +419,44 @@ class Protocol:
         return f"{self.ir.name}({self.scope}{removed})"
 
 
+def refresh(protocol: Protocol | type[Protocol]) -> None:
+    """Make the IR that of the program that Python would run now, or raise SpecError. Every engine calls this first."""
+    cls = protocol if isinstance(protocol, type) else type(protocol)
+    if cls is Protocol:
+        return
+    reading = vars(cls).get("__reading__")
+    if isinstance(vars(cls).get("ir"), tree.ProtocolIR) and (reading is None or cls.ir is not reading.ir):
+        return  # derived from a spec by a program
+    if reading is None or reading.is_outdated(cls):
+        _read(cls)
+        clear_caches()
+    compare(cls, Protocol, reading_of(cls))
+    for mapping in cls.ir.refinements:
+        refresh(mapping.target)
+    if isinstance(protocol, Protocol) and protocol.__read__ is not reading_of(cls):
+        Protocol.__init__(protocol, protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
+
+
+def _read(cls: type[Protocol]) -> None:
+    """Parse a class, and give it its IR."""
+    reading = read_protocol(cls, Protocol)
+    options: dict[str, SortType] = {}
+    for sort in reading.ir.sorts:
+        if options.setdefault(sort_option(sort.name), sort) != sort:
+            raise reading.ir.place.error(f"the scope would have two sorts called `{sort_option(sort.name)}`; define one, and import it")
+    for name, _ in reading.ir.constants:
+        if name in options:
+            raise reading.ir.place.error(f"the scope would have a sort and a constant called `{name}`; rename one of the two")
+        if name not in vars(cls):
+            setattr(cls, name, _constant(name))
+    cls.ir, cls.syntax_tree = reading.ir, class_text(cls).tree
+    reading.members = members_of(cls)
+    type.__setattr__(cls, "__reading__", reading)
+
+
 def _constant(name: str) -> property:
     """`self.f` for a constant. A protocol has a scope of its own; the states that its methods see use the active one."""
-    return property(lambda self: (vars(self).get("context") or active()).constants[name])
+    return property(generated(lambda self: (vars(self).get("context") or active()).constants[name]))
 
 
 def sort_option(name: str) -> str:

@@ -6,8 +6,13 @@ import ast
 import functools
 import inspect
 import linecache
+import re
 import sys
-from collections.abc import Callable
+import tokenize
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from types import FunctionType
 from typing import Any, NoReturn
 
 from spec.language.errors import SpecError
@@ -15,14 +20,52 @@ from spec.language.ir import Place
 
 
 @functools.lru_cache(maxsize=256)
-def _module_tree(file: str, text: str) -> ast.Module:
-    return ast.parse(text, file)
+def tree_of_text(file: str, text: str) -> ast.Module:
+    """The syntax tree of a text. Private names are as Python sees them: `__x` in a class C is `_C__x`."""
+    tree = ast.parse(text, file)
+    if any(not name.endswith("__") for name in re.findall(r"__\w+", text)):
+        _mangle(tree, "")
+    return tree
+
+
+def _mangle(node: ast.AST, owner: str) -> None:
+    field = {ast.Attribute: "attr", ast.Name: "id", ast.FunctionDef: "name", ast.arg: "arg"}.get(type(node), "")
+    name = getattr(node, field, "")
+    if owner and name.startswith("__") and not name.endswith("__"):
+        setattr(node, field, f"_{owner}{name}")
+    for part in ast.iter_child_nodes(node):
+        _mangle(part, node.name.lstrip("_") if isinstance(node, ast.ClassDef) else owner)
+
+
+def read_text(file: str) -> str:
+    """The present text of a source file; empty if there is none."""
+    linecache.checkcache(file)
+    known = "".join(linecache.getlines(file))
+    # An edit may keep the file's size and time, which is all that `linecache` compares.
+    with suppress(OSError, SyntaxError, UnicodeError), tokenize.open(file) as opened:
+        if opened.read().rstrip("\n") != known.rstrip("\n"):
+            linecache.cache.pop(file, None)
+            return "".join(linecache.getlines(file))
+    return known
 
 
 def module_tree(file: str) -> ast.Module:
     """The syntax tree of a source file (parsed once for each content)."""
     linecache.checkcache(file)
-    return _module_tree(file, "".join(linecache.getlines(file)))
+    return tree_of_text(file, "".join(linecache.getlines(file)))
+
+
+def top_level(node: ast.AST) -> Iterator[ast.AST]:
+    """The statements of a module outside its functions and classes, also those within `if` or `try`."""
+    for part in ast.iter_child_nodes(node):
+        yield part
+        if not isinstance(part, ast.expr | ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
+            yield from top_level(part)
+
+
+def first_line(node: ast.FunctionDef | ast.ClassDef) -> int:
+    """The line at which a definition begins, with its decorators."""
+    return node.decorator_list[0].lineno if node.decorator_list else node.lineno
 
 
 def comment_above(file: str, line: int) -> list[str]:
@@ -37,13 +80,17 @@ def comment_above(file: str, line: int) -> list[str]:
 class Source:
     """A module's file and globals: resolves names and reports errors with their place."""
 
-    def __init__(self, file: str, names: dict[str, Any]) -> None:
+    def __init__(self, file: str, names: dict[str, Any], local: frozenset[str] = frozenset()) -> None:
         self.file, self.names = file, names
+        self.local = local
+        """The names that a function assigns. They hide those of the module in all of its body."""
 
     @classmethod
     def of(cls, thing: type | Callable[..., Any]) -> Source:
         """The source of the module that defines a class or function."""
-        module = sys.modules[thing.__module__]
+        if isinstance(text := vars(thing).get("__text__"), ClassText):
+            return text.source
+        module = sys.modules.get(thing.__module__)
         file = getattr(module, "__file__", None)
         if not file:
             raise SpecError(f"{thing.__qualname__} was defined in an interactive session; write the spec in a file")
@@ -63,6 +110,23 @@ class Source:
                 return node
         raise SpecError(f"the function {function.__name__} is inside a function or a class; move it to the top level of the file", self.file, 1, 1)
 
+    def value_of(self, node: ast.expr) -> object:
+        """The value of a literal, or of a name with or without dots. None for anything else."""
+        if isinstance(node, ast.Attribute):
+            return getattr(self.value_of(node.value), node.attr, None)
+        if isinstance(node, ast.Name):
+            return self.names.get(node.id)
+        return node.value if isinstance(node, ast.Constant) else None
+
+    def original_name(self, node: ast.expr) -> str:
+        """The last part of a name, as it was before an `import ... as` or an assignment."""
+        name = ast.unparse(node).rpartition(".")[2]
+        for statement in reversed(list(top_level(module_tree(self.file)))):
+            match statement:
+                case ast.alias(name=original, asname=alias) | ast.Assign(targets=[ast.Name(id=alias)], value=ast.Name(id=original)):
+                    name = original if alias == name else name
+        return name
+
     def place(self, node: ast.AST) -> Place:
         """The place of a syntax node."""
         return Place(self.file, getattr(node, "lineno", 1), getattr(node, "col_offset", 0) + 1)
@@ -70,6 +134,76 @@ class Source:
     def error(self, node: ast.AST, found: str, instead: str) -> NoReturn:
         """Refuse a construct: what was found, and what to write instead."""
         raise self.place(node).error(f"{found}; {instead}")
+
+
+@dataclass(frozen=True)
+class ClassText:
+    """The `class` statement that has made a class."""
+
+    cls: type
+    source: Source
+    tree: ast.ClassDef
+    module: ast.Module
+
+    @functools.cached_property
+    def methods(self) -> dict[str, ast.FunctionDef]:
+        """The last `def` of each name."""
+        return {item.name: item for item in self.tree.body if isinstance(item, ast.FunctionDef)}
+
+    def place_of(self, name: str) -> Place:
+        """The last line that sets a member, in the class or below it; else the line of the class."""
+        found: ast.AST = self.tree
+        for item in self.tree.body:
+            match item:
+                case ast.FunctionDef(name=own) | ast.Assign(targets=[ast.Name(id=own)]) if own == name:
+                    found = item
+        for node in top_level(self.module):
+            if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == f"{self.tree.name}.{name}":
+                found = node
+        return self.source.place(found)
+
+
+def class_text(cls: type) -> ClassText:
+    """The text of a class as it was at the first call. SpecError unless it is at the top level of a file."""
+    if isinstance(known := vars(cls).get("__text__"), ClassText):
+        return known
+    source = Source.of(cls)
+    module = tree_of_text(source.file, read_text(source.file))
+    trees = [node for node in top_level(module) if isinstance(node, ast.ClassDef) and node.name == cls.__qualname__]
+    if not trees:
+        message = f"the class {cls.__name__} is inside a function or another class; move it to the top level of the file"
+        raise SpecError(message, source.file, 1, 1)
+    text = ClassText(cls, source, trees[0] if len(trees) == 1 else _own_tree(cls, source, trees), module)
+    type.__setattr__(cls, "__text__", text)
+    return text
+
+
+def _own_tree(cls: type, source: Source, trees: list[ast.ClassDef]) -> ast.ClassDef:
+    """Of several classes with one name, the statement that has made this one."""
+    codes = [member.__code__ for member in vars(cls).values() if isinstance(member, FunctionType)]
+    lines = [code.co_firstlineno for code in codes if code.co_filename == source.file]
+    for line in (vars(cls).get("__line__", 0), *lines):
+        for tree in trees:
+            if first_line(tree) <= line <= (tree.end_lineno or 0):
+                return tree
+    source.error(trees[-1], f"the file has {len(trees)} classes called {cls.__name__}", "give each its own name")
+
+
+def find_class_text(cls: type) -> ClassText | None:
+    """The text of a class; None for one of Python's own, and where `class_text` finds none."""
+    file = getattr(sys.modules.get(cls.__module__), "__file__", None) or ""
+    if "__text__" not in vars(cls) and (cls.__module__ in ("abc", "typing") or not file.endswith(".py")):
+        return None
+    try:
+        return class_text(cls)
+    except SpecError:
+        return None
+
+
+def sources_of(cls: type) -> list[Source]:
+    """The modules of a protocol and of its bases, the nearest first."""
+    texts = (vars(owner).get("__text__") for owner in cls.__mro__)
+    return [text.source for text in texts if text is not None]
 
 
 def count(number: int, noun: str) -> str:

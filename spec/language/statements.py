@@ -160,7 +160,9 @@ class BodyParser(ExpressionParser):
     def _let(self, node: ast.stmt, name: str, value: ir.Expr) -> ir.Statement:
         if name in self.env.locals:
             self.source.error(node, f"`{name}` already has a value, which cannot change", "choose another name")
-        if name in self.env.states or name in self.source.names or name in _CALLED_BY_NAME:
+        # A script may define any name below the class.
+        in_file = name in self.source.names and "__reading__" not in vars(self.definitions.members.cls)
+        if name in self.env.states or in_file or name in _CALLED_BY_NAME:
             self.source.error(node, f"`{name}` already means something else in this file or in Python", "choose another name")
         if isinstance(value.type, NoneType) or (isinstance(value.type, SetType) and isinstance(value.type.of, NoneType)):
             self.source.error(node, f"the type of `{name}` is unknown here", f"write `{ast.unparse(node).partition(' = ')[2]}` directly where you need it")
@@ -229,7 +231,7 @@ class BodyParser(ExpressionParser):
     def _for(self, node: ast.For) -> ir.Statement:
         if not isinstance(node.target, ast.Name) or node.orelse:
             self.source.error(node, "`for` takes a single name, and no `else`", "write one `for` inside the other")
-        if node.target.id in self.env.locals:
+        if node.target.id in self.env.locals or node.target.id in self.env.states:
             # Under CPython the name would keep its last value after the loop.
             self.source.error(node.target, f"`{node.target.id}` already has a value here", "choose another name for the `for`")
         generator = ast.comprehension(target=node.target, iter=node.iter, ifs=[], is_async=0)

@@ -66,7 +66,7 @@ class EnumType(Type):
 
     name: str
     members: tuple[str, ...]
-    cls: type[enum.Enum] = field(compare=False, repr=False)
+    cls: type[enum.Enum] = field(repr=False)
     ordered: ClassVar[bool] = False
     position: ClassVar[bool] = False
 
@@ -80,7 +80,7 @@ class RecordType(Type):
 
     name: str
     fields: tuple[tuple[str, Type], ...]
-    cls: type = field(compare=False, repr=False)
+    cls: type = field(repr=False)
 
     def field_type(self, name: str) -> Type | None:
         """Type of a field, None where the record has no such field."""

@@ -1,0 +1,165 @@
+"""Imports a user's spec, and the files that it imports, from their present text.
+
+- No bytecode is read or written. Python would trust it after an edit that keeps size and time.
+- A file is one module, under whatever name it is imported. A second copy would have its own
+  sorts and classes, and would not recognise the values of the first.
+- A module is executed again once its text has changed, or that of a module that it may have used.
+"""
+
+from __future__ import annotations
+
+import ast
+import hashlib
+import importlib
+import importlib.util
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
+from pathlib import Path
+from types import ModuleType
+
+from spec.language.live.bytecode import is_library
+from spec.language.source import read_text, top_level, tree_of_text
+
+_OWN_PACKAGES = ("spec", "proofs", "impl", "conformance")
+
+
+@dataclass(frozen=True)
+class _Loaded:
+    """A module, and the text of each file that it depends on."""
+
+    module: ModuleType
+    texts: dict[Path, bytes]
+
+    def is_current(self) -> bool:
+        try:
+            return all(path.read_bytes() == text for path, text in self.texts.items())
+        except OSError:
+            return False
+
+
+_loaded: dict[Path, _Loaded] = {}
+_imported: dict[str, ModuleType] = {}
+"""The modules that the last spec has imported, by their names in `sys.modules`."""
+
+
+class _Importer:
+    """Finds the user's modules while one spec is loaded."""
+
+    def __init__(self) -> None:
+        self.texts: dict[Path, bytes] = {}
+        self.names: list[str] = []
+
+    def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
+        """Python's own answer, with another loader. None leaves a library to Python."""
+        found = PathFinder.find_spec(name, path, target)
+        if found is None or name.partition(".")[0] in _OWN_PACKAGES:
+            return None
+        if found.origin is None and not any(map(is_library, found.submodule_search_locations or ())):
+            self.names.append(name)  # a folder without `__init__.py`
+        if not isinstance(found.loader, SourceFileLoader) or is_library(found.loader.path):
+            return None
+        self.names.append(name)
+        found.loader = _Loader(name, found.loader.path, self)
+        return found
+
+
+class _Loader(SourceFileLoader):
+    def __init__(self, name: str, path: str, importer: _Importer) -> None:
+        super().__init__(name, path)
+        self.importer = importer
+
+    def exec_module(self, module: ModuleType) -> None:
+        """Execute the file's text, unless a module of this text exists."""
+        path, texts = Path(self.path).resolve(), self.importer.texts
+        known = _loaded.get(path)
+        if known and known.is_current():
+            sys.modules[self.name] = sys.modules[known.module.__name__] = known.module
+            texts |= known.texts
+            return
+        texts[path] = path.read_bytes()
+        exec(compile(texts[path], self.path, "exec", dont_inherit=True), vars(module))
+        # A package gets its modules as attributes, so it also depends on those that come later.
+        _loaded[path] = _Loaded(module, texts if hasattr(module, "__path__") else dict(texts))
+
+
+def import_file(file: Path) -> ModuleType:
+    """The module in a file. Raises whatever its execution raises."""
+    path = file.resolve()
+    known = _loaded.get(path)
+    if known and known.is_current():
+        return known.module
+    levels = _relative_levels(path)
+    root = _package_root(path, levels)
+    with _importing(path.parent, root) as importer:
+        if levels and root:
+            return importlib.import_module(_name_in_package(path, root, importer))
+        return _execute(f"ionian_spec_{path.stem}", path, importer)
+
+
+@contextmanager
+def _importing(folder: Path, package: Path | None) -> Iterator[_Importer]:
+    # Another folder may have files of the same names. The loader brings back what is still valid.
+    for name, module in _imported.items():
+        if sys.modules.get(name) is module:
+            del sys.modules[name]
+    _imported.clear()
+    importlib.invalidate_caches()
+    importer = _Importer()
+    above = [str(package.parent)] if package and str(package.parent) not in sys.path else []
+    sys.path[:] = [str(folder), *sys.path, *above]
+    sys.meta_path.insert(sys.meta_path.index(PathFinder), importer)
+    try:
+        yield importer
+    finally:
+        sys.meta_path.remove(importer)
+        for entry in (str(folder), *above):
+            with suppress(ValueError):
+                sys.path.remove(entry)
+        _imported.update({name: sys.modules[name] for name in importer.names if name in sys.modules})
+
+
+def _execute(name: str, path: Path, importer: _Importer) -> ModuleType:
+    loader = _Loader(name, str(path), importer)
+    found = importlib.util.spec_from_file_location(name, path, loader=loader)
+    assert found is not None
+    sys.modules[name] = importlib.util.module_from_spec(found)
+    loader.exec_module(sys.modules[name])
+    return sys.modules[name]
+
+
+def _relative_levels(path: Path) -> int:
+    """The most dots in a `from . import` of a file."""
+    tree = tree_of_text(str(path), read_text(str(path)))
+    return max((node.level for node in top_level(tree) if isinstance(node, ast.ImportFrom)), default=0)
+
+
+def _package_root(path: Path, levels: int) -> Path | None:
+    """The outermost folder of the package around a file, as far as dots or `__init__.py` show one."""
+    root = None
+    for level, folder in enumerate(path.parents):
+        if level >= levels and not (folder / "__init__.py").is_file():
+            break
+        root = folder
+    return root
+
+
+def _name_in_package(path: Path, root: Path, importer: _Importer) -> str:
+    """Import a folder as a package, and return the name of a file in it."""
+    inner = path.relative_to(root).with_suffix("").parts
+    with suppress(ImportError, ValueError):
+        found = importlib.util.find_spec(root.name) if root.name.isidentifier() else None
+        if found and list(found.submodule_search_locations or ()) == [str(root)] and root.name not in sys.modules:
+            return ".".join((root.name, *inner))
+    # The folder's own name is taken, as `spec` is by Ionian.
+    name = f"ionian_package_{hashlib.sha256(bytes(root)).hexdigest()[:8]}"
+    importer.names.append(name)
+    if (root / "__init__.py").is_file():
+        _execute(name, root / "__init__.py", importer)
+    else:
+        package = ModuleSpec(name, None, is_package=True)
+        package.submodule_search_locations = [str(root)]
+        sys.modules[name] = importlib.util.module_from_spec(package)
+    return ".".join((name, *inner))

@@ -1,0 +1,77 @@
+"""The record of what the parser has read, so that later changes to a class are noticed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Any, TypeVar
+
+from spec.language import ir
+from spec.language.live.functions import ABSENT, Definition
+from spec.language.types import Type
+
+F = TypeVar("F", bound=Callable[..., Any])
+
+
+@dataclass(eq=False)
+class Reading:
+    """An IR, and the objects that it was made from."""
+
+    ir: ir.ProtocolIR
+    methods: dict[str, Definition]
+    functions: list[Definition]
+    """The helpers outside the class."""
+    numbers: dict[str, int]
+    """The attributes of the class that the spec reads as numbers or truth values."""
+    types: list[Type]
+    members: tuple[object, ...] = ()
+    """The result of `members_of` at that time."""
+
+    def definitions(self) -> Iterator[Definition]:
+        """All functions that were read."""
+        yield from self.functions
+        for method in self.methods.values():
+            yield from method.chain()
+
+    def is_outdated(self, cls: type) -> bool:
+        """Whether something that the parser has read was replaced since."""
+        if list(map(id, members_of(cls))) != list(map(id, self.members)):
+            return True
+        for read in self.definitions():
+            names = read.source.names
+            if read.function.__code__ is not read.code:
+                return True
+            if any(names.get(name, ABSENT) is not value for name, value in read.seen.items()):
+                return True
+        return False
+
+
+def members_of(cls: type) -> tuple[object, ...]:
+    """The names and values of all members of a class and its bases, except Python's and Ionian's notes."""
+    found: list[object] = []
+    for owner in cls.__mro__[:-1]:
+        for name, member in vars(owner).items():
+            if not name.startswith("__") and name != "ir":
+                found += [name, member]
+    return tuple(found)
+
+
+def reading_of(cls: type) -> Reading:
+    """The reading of a protocol, or of the one from which a program has derived it."""
+    found: Reading = cls.__reading__  # type: ignore[attr-defined]  # every protocol has one
+    return found
+
+
+_caches: list[Any] = []
+
+
+def until_read_again(cached: F) -> F:
+    """For a `functools` cache whose keys are protocol classes: clear it when a class is read again."""
+    _caches.append(cached)
+    return cached
+
+
+def clear_caches() -> None:
+    """Forget all that was computed from earlier readings."""
+    for cached in _caches:
+        cached.cache_clear()

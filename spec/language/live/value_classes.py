@@ -1,0 +1,69 @@
+"""Compares the types of an IR with their classes: sorts, enumerations and records.
+
+The engines know one meaning of `==`, `<` and `+`. A class must not give them another.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+from types import FunctionType, MemberDescriptorType
+
+from spec.language.errors import SpecError
+from spec.language.ir import Place
+from spec.language.source import find_class_text
+from spec.language.types import EnumType, RecordType, SortType, Type
+
+_OF_ALL = ("eq", "ne", "getattribute")
+_OF_NUMBERS = ("add", "sub", "mul", "floordiv", "mod")
+_OF_SORTS = (
+    *("new", "lt", "le", "gt", "ge", "int", "index", "neg", "iadd", "isub"),
+    *_OF_NUMBERS,
+    *(f"r{name}" for name in _OF_NUMBERS),
+)
+_FIXED = {
+    SortType: {f"__{name}__" for name in (*_OF_ALL, *_OF_SORTS)} | {"greatest", "number"},
+    EnumType: {f"__{name}__" for name in _OF_ALL},
+    RecordType: {f"__{name}__" for name in (*_OF_ALL, "new", "init", "post_init")},
+}
+_FIXED_IN_METACLASSES = {"__iter__", "__len__", "__call__"}
+_TRUSTED_MODULES = ("builtins", "enum", "abc", "spec.language.values")
+
+
+def compare_types(types: list[Type], protocol: Place) -> None:
+    """Raise SpecError if a class would not behave as its type says."""
+    for type_ in types:
+        if isinstance(type_, SortType | EnumType | RecordType):
+            _refuse_overrides(type_.cls, _FIXED[type(type_)], protocol)
+            _refuse_overrides(type(type_.cls), _FIXED_IN_METACLASSES, protocol)
+        if isinstance(type_, RecordType):
+            _compare_fields(type_, protocol)
+
+
+def _refuse_overrides(cls: type, fixed: set[str], protocol: Place) -> None:
+    for owner in cls.__mro__:
+        if owner.__module__ in _TRUSTED_MODULES:
+            continue
+        for name in sorted(fixed & vars(owner).keys()):
+            member = vars(owner)[name]
+            if isinstance(member, FunctionType) and member.__code__.co_filename == "<string>":
+                continue  # written by `dataclass` or `record`
+            message = f"`{owner.__name__}` defines `{name}`, which the engines would not run"
+            raise _error(owner, name, protocol, f"{message}; remove it, and write a helper function")
+
+
+def _compare_fields(record: RecordType, protocol: Place) -> None:
+    cls, names = record.cls, [name for name, _ in record.fields]
+    live = [field.name for field in dataclasses.fields(cls)]
+    if live != names:
+        message = f"the record `{record}` has the fields {', '.join(live)}, but its text has {', '.join(names)}"
+        raise _error(cls, "", protocol, f"{message}; write each field once, directly in the class")
+    if "__eq__" not in vars(cls):
+        raise _error(cls, "", protocol, f"`{record}` is not compared by its fields; decorate it with @record alone")
+    for name in names:
+        if name in vars(cls) and not isinstance(vars(cls)[name], MemberDescriptorType):
+            raise _error(cls, name, protocol, f"an attribute hides the field `{name}` of `{record}`; remove it")
+
+
+def _error(cls: type, name: str, protocol: Place, message: str) -> SpecError:
+    text = find_class_text(cls)
+    return (text.place_of(name) if text else protocol).error(message)
