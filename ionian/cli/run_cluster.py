@@ -125,7 +125,7 @@ def run_cluster(
     ionian run raft --seed 7 --trace run.ndjson   writes what the nodes did
 
     Exit status: 0 all histories are linearizable; 1 one is not, a node failed, or clients were not served; 2 usage error;
-    3 interrupted.
+    3 interrupted, or no client got a response.
     """  # noqa: D301  # \b is for click
     if protocol == "paxos" and model != "register":
         raise click.UsageError(f"--model {model}: paxos decides a single value; leave --model out", click.get_current_context())
@@ -200,7 +200,9 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
 def _print(out: Console, done: Sequence[Run], full: bool, next_command: str) -> None:
     """Print the verdict, what it covers and what it does not, and the next command. For a run that fails, print the findings first."""
     last = done[-1]
-    if last.status == EXIT_STATUS["undecided"]:
+    if last.status == EXIT_STATUS["undecided"] and last.result is not None and last.result.objection:
+        print_result(out, last.result)
+    elif last.status == EXIT_STATUS["undecided"]:
         out.print(verdict_line("undecided", f"interrupted after {counted(len(done) - 1, 'run')}; no violation found in these"))
     elif last.status:
         _print_finding(out, last, full)

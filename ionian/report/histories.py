@@ -26,6 +26,8 @@ def print_result(out: Console, result: Result) -> None:
     time = duration(result.seconds)
     if result.verdict == "linearizable":
         where = f"{name}: clients saw one consistent {result.model.title}"
+    elif result.objection:
+        where = f"{name}: {result.objection}; each operation failed or got no reply"
     elif result.verdict == "undecided":
         where = f"{name}: {result.stopped}; no violation found in {time}"
     else:

@@ -14,6 +14,7 @@ from rich.text import Text
 from ionian.report.check import print_verdict_on_file, put
 from ionian.report.recording import Divergence, Event, Recording
 from model_check.behaviour.wording import counted, duration
+from model_check.traces.monitor.rules import MonitorReport
 from model_check.traces.raft_rules import NAMED, OFTEN
 from model_check.traces.reasons import guard_text
 from model_check.traces.verdict import InvalidLine, Result, by_kind
@@ -30,6 +31,8 @@ def print_trace_result(out: Console, result: Result) -> None:
     if at is None:
         cut = f"; line {result.cut_off_line} is cut off and was not checked" if result.cut_off_line else ""
         print_verdict_on_file(out, result.verdict, f"{result.file}: {counted(result.events, 'event')} match the spec{cut} ({took})")
+        if result.monitor is not None:
+            put(out, monitor_summary(result.monitor), 0)
         return
     if result.invalid_lines:
         _print_kinds(out, result, took)
@@ -39,6 +42,21 @@ def print_trace_result(out: Console, result: Result) -> None:
     print_verdict_on_file(out, result.verdict, where if result.verdict == "invalid" else f"the search limit was reached {where}")
     purpose, command = _next_command(result, at)
     out.print(Text(f"next: {purpose}\n  {command}", style="dim"), soft_wrap=True)
+
+
+def monitor_summary(report: MonitorReport) -> str:
+    """What a quiet safety monitor has seen, and what not."""
+    seen = f"monitor: safe with {counted(report.leaders, 'leader')}, up to commit index {report.commit_index:,}"
+    return f"{seen}; not seen: {', '.join(report.not_seen)}" if report.not_seen else seen
+
+
+def _print_harm(out: Console, result: Result) -> None:
+    """Print the breaches of safety that the monitor has found, besides the invalid lines."""
+    told = {line.reason.why for line in result.invalid_lines}
+    for finding in result.monitor.findings if result.monitor else ():
+        if finding.why not in told:
+            put(out, f"monitor: {finding.why}.", 0, style="bold")
+            out.print()
 
 
 def _print_kinds(out: Console, result: Result, took: str) -> None:
@@ -52,6 +70,7 @@ def _print_kinds(out: Console, result: Result, took: str) -> None:
         others = f", and {counted(len(more), 'line')} like it: {_numbers(more)}" if more else ""
         put(out, f"line {first.line}{others}", 2)
         out.print()
+    _print_harm(out, result)
     found = f"{counted(len(result.invalid_lines), 'line')} of {counted(len(kinds), 'kind')} in {result.file} ({took})"
     print_verdict_on_file(out, result.verdict, found)
     command = _piped(result.file, f"sed -n {result.invalid_lines[0].line}p")
@@ -93,7 +112,8 @@ def _print_invalid_line(out: Console, result: Result, at: InvalidLine) -> None:
         _print_rule(out, at.reason.rule)
     if at.reason.place:
         put(out, f"guard: {guard_text(at.reason.conjunct)}, {at.reason.place}", 2)
-    put(out, f"state of {at.node} before: {', '.join(f'{name} {value}' for name, value in at.state)}", 2)
+    if at.state:
+        put(out, f"state of {at.node} before: {', '.join(f'{name} {value}' for name, value in at.state)}", 2)
     if at.presumed:
         put(out, "Not all combinations of explanations for earlier lines were tried: the others seem unrelated to this line.", 0, style="yellow")
     out.print()
@@ -115,6 +135,8 @@ def recording_of(result: Result) -> Recording:
     assert trace is not None, "the checker made the behaviour"
     events = {line: Event(f"line {line}", _summary(_fields(text)), _shown(text)) for line, text in result.texts.items()}
     subject, divergence = f"{counted(result.events, 'event')} match the spec", None
+    if result.monitor is not None:
+        subject += f"; {monitor_summary(result.monitor)}"
     if at is not None:
         logged = {name: json.dumps(value, ensure_ascii=False).strip('"') for name, value in _fields(result.text).items()}
         values = tuple((name, value, logged.get(name, "")) for name, value in at.state)

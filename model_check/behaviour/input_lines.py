@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import codecs
+import functools
 import gzip
 import json
 import zlib
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, BinaryIO
@@ -77,13 +78,14 @@ def _no_number(word: str) -> None:
     raise BadLine(0, word, "is not a number in JSON")
 
 
-# Shared by all lines, because creating a decoder takes as long as reading a short line.
-_DECODER = json.JSONDecoder(object_pairs_hook=_unique, parse_constant=_no_number)
+@functools.cache  # creating a decoder takes as long as reading a short line
+def _decoder(parse_float: Callable[[str], object]) -> json.JSONDecoder:
+    return json.JSONDecoder(object_pairs_hook=_unique, parse_constant=_no_number, parse_float=parse_float)
 
 
-def strict_json(line: int, source: str) -> Any:
+def strict_json(line: int, source: str, parse_float: Callable[[str], object] = float) -> Any:
     """Like `json.loads`, but raises BadLine if a key appears twice, or if a number is NaN or infinite."""
     try:
-        return _DECODER.decode(source)
+        return _decoder(parse_float).decode(source)
     except BadLine as bad:
         raise BadLine(line, str(bad)) from None

@@ -13,6 +13,7 @@ time limit ends the search, the verdict is UNDECIDED.
 Also in this folder:
 
 - `history.py`: operations with their times.
+- `times.py`: reads times without rounding.
 - `checker.py`: checks key by key, within a time limit.
 - `first_value.py`: the value of a key before its history.
 - `edn.py`: reads the notation of Jepsen.

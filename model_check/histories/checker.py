@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal
 
+from model_check.behaviour.gate import Grounds, objection
 from model_check.histories.explain import NonLinearizable, explain
 from model_check.histories.first_value import FirstValue, observed_first_value, possible_models
 from model_check.histories.history import History, Operation, Value
@@ -31,6 +32,7 @@ class Result:
         violation: The first response that does not fit, for the first key that is not linearizable; None if unknown.
         stopped: Why the verdict is undecided, or why `violation` is unknown.
         first_values: The values that keys had before the history began, as far as it was unknown and an operation shows it.
+        objection: Why a history without a violation is undecided: no operation has the outcome `ok`.
     """
 
     history: History
@@ -40,10 +42,12 @@ class Result:
     violation: NonLinearizable | None = None
     stopped: str = ""
     first_values: Sequence[FirstValue] = ()
+    objection: str = ""
 
-    def to_json(self) -> dict[str, str | int | float]:
+    def to_json(self) -> dict[str, object]:
         """The result as the command line's JSON output."""
-        return {"file": self.history.file, "verdict": self.verdict, "operations": len(self.history.operations), "seconds": round(self.seconds, 6)}
+        found = {"file": self.history.file, "verdict": self.verdict, "operations": len(self.history.operations), "seconds": round(self.seconds, 6)}
+        return found | ({"objection": self.objection} if self.objection else {})
 
 
 def check_history(history: History, model: Model, timeout: float | None = None, *, existing_data: bool = False) -> Result:
@@ -56,7 +60,7 @@ def check_history(history: History, model: Model, timeout: float | None = None, 
     started = time.monotonic()
     deadline = math.inf if timeout is None else started + timeout
     verdict: Verdict = "undecided"
-    violation, stopped = None, ""
+    violation, stopped, refused = None, "", ""
     first_values: list[FirstValue] = []
     try:
         for operations in sorted(_by_key(history.operations).values(), key=len):
@@ -73,12 +77,14 @@ def check_history(history: History, model: Model, timeout: float | None = None, 
                 violation = _latest([explain(operations, start, found, deadline) for start, found in stuck], operations)
                 break
         else:
-            verdict = "linearizable"
+            answered = sum(operation.outcome == "ok" for operation in history.operations)
+            refused = objection(Grounds(judged=answered, unit="response", checked=("linearizability",)))
+            verdict, stopped = "undecided" if refused else "linearizable", refused
     except Timeout:
         stopped = f"stopped after the time limit of {timeout:g} s"
     except KeyboardInterrupt:
         stopped = "interrupted"
-    return Result(history, model, verdict, time.monotonic() - started, violation, stopped, first_values)
+    return Result(history, model, verdict, time.monotonic() - started, violation, stopped, first_values, refused)
 
 
 def _latest(violations: Sequence[NonLinearizable], operations: Sequence[Operation]) -> NonLinearizable:

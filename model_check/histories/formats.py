@@ -6,11 +6,8 @@
 from __future__ import annotations
 
 import json
-import math
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, replace
-from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, Final
 
@@ -18,6 +15,7 @@ from model_check.behaviour.input_lines import BadLine, InputError, at_its_place,
 from model_check.histories.edn import Edn, EdnError, Keyword, parse
 from model_check.histories.history import Fault, History, Operation, Outcome, Value, shown
 from model_check.histories.models import Model
+from model_check.histories.times import exact_number, read_time
 from spec.language.errors import did_you_mean
 
 MOST_OPERATIONS = 1_000_000
@@ -195,7 +193,7 @@ def _ionian(lines: Lines) -> Iterator[Operation | Fault]:
 def _ionian_fault(line: int, data: dict[str, Any]) -> Fault:
     if not isinstance(data["fault"], str):
         raise BadLine(line, 'fault must be a string, such as "n2 down"')
-    at, until = _time(line, "at", data["at"]), _time(line, "until", data.get("until", data["at"]))
+    at, until = read_time(line, "at", data["at"]), read_time(line, "until", data.get("until", data["at"]))
     if until < at:
         raise BadLine(line, "the fault ended before it began: until is less than at")
     return Fault(data["fault"], at, until)
@@ -203,7 +201,7 @@ def _ionian_fault(line: int, data: dict[str, Any]) -> Fault:
 
 def _json_object(line: int, text: str) -> dict[str, Any]:
     try:
-        data = strict_json(line, text)
+        data = strict_json(line, text, exact_number)
     except (ValueError, RecursionError) as error:
         reason = f"{error.msg}, column {error.colno}" if isinstance(error, json.JSONDecodeError) else str(error)
         raise BadLine(line, f"not a JSON object: {reason}") from None
@@ -228,9 +226,9 @@ def _ionian_operation(line: int, data: dict[str, Any]) -> Operation:
         raise BadLine(line, "outcome must be ok, fail or unknown")
     if not isinstance(data["arguments"], list):
         raise BadLine(line, "arguments must be a list")
-    invoked, returned = _time(line, "invoked", data["invoked"]), None
+    invoked, returned = read_time(line, "invoked", data["invoked"]), None
     if outcome == "ok" or data.get("returned") is not None:
-        returned = _time(line, "returned", data.get("returned"))
+        returned = read_time(line, "returned", data.get("returned"))
         if returned < invoked:
             raise BadLine(line, "the operation returned before it was invoked: returned is less than invoked")
     result = data.get("result")
@@ -245,17 +243,6 @@ def _ionian_operation(line: int, data: dict[str, Any]) -> Operation:
         returned=returned if outcome == "ok" else None,
         line=line,
     )
-
-
-def _time(line: int, field: str, value: Any) -> float:
-    """A time: a number, or a text in ISO 8601 (UTC if it names no zone). Integers stay integers, because they are exact."""
-    if isinstance(value, str):
-        with suppress(ValueError):
-            moment = datetime.fromisoformat(value)
-            return (moment if moment.tzinfo else moment.replace(tzinfo=UTC)).timestamp()
-    if isinstance(value, bool) or not isinstance(value, (int, float)) or not math.isfinite(value):
-        raise BadLine(line, f"{field} must be a time: a number, or a text such as 2026-12-01T09:30:00.125Z")
-    return value
 
 
 FORMATS: Final[Mapping[str, Callable[[Lines], Iterator[Operation | Fault]]]] = {"jepsen": _jepsen, "kv": _kv, "ionian": _ionian}

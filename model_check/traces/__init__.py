@@ -13,6 +13,7 @@ UNDECIDED.
 
 Also in this folder:
 
+- `monitor/`: the second witness of VALID. It checks Raft's safety on the lines alone.
 - `validate.py`: detects the format and runs its checker.
 - `file.py`: files and typed fields.
 - `verdict.py`, `reasons.py`: the result, and shared sentences of reports.

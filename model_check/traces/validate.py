@@ -4,48 +4,82 @@ from __future__ import annotations
 
 import errno
 import time
-from collections.abc import Callable
-from itertools import islice
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from itertools import islice, takewhile
 from pathlib import Path
 
+from model_check.behaviour.gate import Grounds, objection
 from model_check.behaviour.input_lines import BadLine, InputError, at_its_place
-from model_check.behaviour.trace import Trace
 from model_check.traces.etcd import checker as etcd
 from model_check.traces.etcd.lines import read_etcd_events
 from model_check.traces.file import TraceFile, readable
 from model_check.traces.ionian import checker as ionian
 from model_check.traces.ionian.given_disks import given_disks
-from model_check.traces.ionian.lines import NO_HEADER, is_header, read_header, read_lines
-from model_check.traces.verdict import Findings, InvalidLine, Result
+from model_check.traces.ionian.lines import NO_HEADER, Line, is_header, read_header, read_lines
+from model_check.traces.monitor.etcd_lines import monitor_events
+from model_check.traces.monitor.ionian_lines import LineMonitor
+from model_check.traces.monitor.rules import PROPERTIES, MonitorReport
+from model_check.traces.verdict import InvalidLine, Result, TraceMismatch
 
-_Checked = tuple[int, Findings, Trace | None, tuple[str, ...], tuple[InvalidLine, ...]]
-"""The number of events in a file, the verdict, the last steps of the spec, the names of the nodes, and all invalid lines if the check went on."""
 
-
-def _check_etcd(file: TraceFile, most_steps: int, goes_on: bool) -> _Checked:
+def _check_etcd(file: TraceFile, most_steps: int, goes_on: bool) -> Result:
     events = read_etcd_events(file)
     if not events:
         raise BadLine(1, f"{NO_HEADER}\nIs this a trace of etcd's library? Then build it with `-tags with_tla`.")
-    found, all_invalid = etcd.check_all(events) if goes_on else (etcd.check(events), ())
-    behaviour, nodes = etcd.behaviour(events, most_steps) if most_steps else (None, ())
-    return len(events), found, behaviour, nodes, all_invalid
+    (verdict, valid, at), all_invalid = etcd.check_all(events) if goes_on else (etcd.check(events), ())
+    result = Result(str(file.path), verdict, len(events), valid, at, 0.0, invalid_lines=all_invalid)
+    result = _witnessed(result, monitor_events(events), (event.line for event in events), goes_on)
+    if not most_steps:
+        return result
+    shown = events if result.invalid_line is at else events[: result.valid_events]
+    behaviour, nodes = etcd.behaviour(shown, most_steps)
+    return replace(result, behaviour=behaviour, nodes=nodes)
 
 
-def _check_ionian(file: TraceFile, most_steps: int, goes_on: bool) -> _Checked:
-    lines = iter(file)
-    header = read_header(*next(lines, (1, "")))
-    checker = ionian.TraceChecker(header, given_disks(header, read_lines(header, islice(file, 1, None))), goes_on)
-    events, findings = checker.check(read_lines(header, lines))
+def _check_ionian(file: TraceFile, most_steps: int, goes_on: bool) -> Result:
+    header = read_header(*next(iter(file), (1, "")))
+
+    def lines() -> Iterator[Line]:
+        return read_lines(header, islice(file, 1, None))
+
+    given, monitor = given_disks(header, lines()), LineMonitor(header)
+    checker = ionian.TraceChecker(header, given, goes_on)
+    events, (verdict, valid, at) = checker.check(monitor.watching(lines()))
     if not events:
         raise InputError(f"{file.path}: no events found, only a header")
-    if most_steps and goes_on and checker.invalid_lines:
-        behaviour = _check_ionian(file, most_steps, goes_on=False)[2]  # the steps before the first invalid line
-    else:
-        behaviour = checker.steps.run.behaviour(most_steps) if most_steps else None
-    return events, findings, behaviour, tuple(map(str, header.nodes)), tuple(checker.invalid_lines) if goes_on else ()
+    result = Result(str(file.path), verdict, events, valid, at, 0.0, nodes=tuple(map(str, header.nodes)))
+    result = replace(result, invalid_lines=tuple(checker.invalid_lines) if goes_on else ())
+    result = _witnessed(result, monitor.report(), (line.number for line in lines()), goes_on)
+    if not most_steps:
+        return result
+    if result.invalid_lines or result.invalid_line is not at:
+        # The run has gone beyond the first invalid line.
+        checker = ionian.TraceChecker(header, given)
+        checker.check(islice(lines(), None if result.invalid_line is at else result.valid_events))
+    return replace(result, behaviour=checker.steps.run.behaviour(most_steps))
 
 
-FORMATS: dict[str, Callable[[TraceFile, int, bool], _Checked]] = {"etcd": _check_etcd, "ionian": _check_ionian}
+def _witnessed(result: Result, report: MonitorReport, numbers: Iterable[int], goes_on: bool) -> Result:
+    """A validator's result with the monitor's report. `numbers` are the line numbers of all events.
+
+    If both find a fault, the earlier line stands. Usually that is the validator's, which names the cause.
+    """
+    result = replace(result, monitor=report)
+    if not report.findings:
+        return result
+    first, at = report.findings[0], result.invalid_line
+    if result.verdict == "invalid" and at is not None and at.line <= first.line:
+        return result
+    reason = TraceMismatch("monitor", PROPERTIES[first.rule], first.why, rule=first.rule)
+    at = InvalidLine(first.line, first.node, reason, ())
+    before = sum(1 for _ in takewhile(lambda number: number < first.line, numbers))
+    later = result.invalid_lines if result.verdict == "invalid" else ()
+    result = replace(result, verdict="invalid", invalid_line=at, valid_events=min(before, result.valid_events))
+    return replace(result, invalid_lines=(at, *later) if goes_on else ())
+
+
+FORMATS: dict[str, Callable[[TraceFile, int, bool], Result]] = {"etcd": _check_etcd, "ionian": _check_ionian}
 
 
 def check_trace(path: Path, format_name: str | None = None, most_steps: int = 0, goes_on: bool = False) -> Result:
@@ -62,10 +96,14 @@ def check_trace(path: Path, format_name: str | None = None, most_steps: int = 0,
         if '"operation"' in first and '"client"' in first:
             raise InputError(f"{path} is a history of clients, not a trace of nodes; check it with `ionian linearize`")
         check = FORMATS[format_name or ("ionian" if is_header(first) else "etcd")]
-        events, (verdict, valid, at), behaviour, nodes, all_invalid = check(file, most_steps, goes_on)
-        if verdict == "valid":
+        result = check(file, most_steps, goes_on)
+        if result.verdict == "valid":
             file.check_complete()
+            checked = tuple(PROPERTIES.values()) if result.monitor else ()
+            if reason := objection(Grounds(judged=result.valid_events, unit="event", checked=checked)):
+                raise InputError(f"{path}: {reason}")
+        at, behaviour = result.invalid_line, result.behaviour
         seconds = time.monotonic() - began
         wanted = {*(behaviour.lines if behaviour else ()), *([at.line] if at else ())}
         texts = dict(islice(((line, text) for line, text in file if line in wanted), len(wanted)))
-    return Result(str(path), verdict, events, valid, at, seconds, file.cut_off, behaviour, nodes, all_invalid, texts)
+    return replace(result, seconds=seconds, cut_off_line=file.cut_off, texts=texts)

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
 from model_check.behaviour.trace import Trace
+from model_check.traces.monitor.rules import MonitorReport
 
 Verdict: TypeAlias = Literal["valid", "invalid", "undecided"]
 
@@ -73,6 +74,7 @@ class Result:
         nodes: The names of the nodes in the trace, in the spec's order.
         invalid_lines: All invalid lines, if the check went on after the first one.
         texts: The first invalid line and the lines of `behaviour`, as the file has them, by number.
+        monitor: What the safety monitor saw, found and could not see.
     """
 
     file: str
@@ -86,6 +88,7 @@ class Result:
     nodes: tuple[str, ...] = ()
     invalid_lines: tuple[InvalidLine, ...] = ()
     texts: Mapping[int, str] = field(default_factory=dict)
+    monitor: MonitorReport | None = None
 
     @property
     def text(self) -> str:
@@ -106,6 +109,7 @@ class Result:
             "action": at.reason.action if at else None,
             "conjunct": at.reason.conjunct if at else None,
             "cut_off_line": self.cut_off_line,
+            "monitor": self.monitor.to_json() if self.monitor else None,
             "seconds": round(self.seconds, 3),
             **({"invalid_lines": [{"line": i.line, "node": i.node, "reason": i.reason.why} for i in self.invalid_lines]} if self.invalid_lines else {}),
         }

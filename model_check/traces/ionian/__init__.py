@@ -24,7 +24,8 @@ node may show a lower commit index than the spec's.
 
 **Members** may change: `members.py` gives the spec the quorums of the configuration that a node knows from its log.
 
-**Disks** need not be empty when the trace begins (`given_disks.py`). After an invalid line, the check can go on (`after_mismatch.py`).
+**Disks** need not be empty when the trace begins (`given_disks.py`), but must fit each other and the messages from before
+(`before_the_trace.py`). After an invalid line, the check can go on (`after_mismatch.py`).
 
 **Writes.** If writes are logged, a node's lines count only from the `written` that covers them, because nobody may learn of
 them earlier. A leader's lines count from the `write`, because its AppendEntries may leave while it writes (Ongaro's

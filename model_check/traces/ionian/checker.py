@@ -13,6 +13,7 @@ from types import MappingProxyType
 from typing import Any
 
 from model_check.traces.ionian.after_mismatch import deliver, take_as_given
+from model_check.traces.ionian.before_the_trace import Past
 from model_check.traces.ionian.given_disks import GivenDisk, impossible
 from model_check.traces.ionian.late_messages import Leadership
 from model_check.traces.ionian.lines import Header, Line, Message
@@ -44,6 +45,7 @@ class TraceChecker:
         self.header = header
         self.given = given
         self.steps = Steps(header, given)
+        self.past = Past(self.steps, given)
         self.pending = [PendingLines() for _ in header.nodes]
         self._heard: set[tuple[str, int, int, int]] = set()
         """Received messages as (kind, receiver, sender, term). Each is stored a second time with term 0, for "any term"."""
@@ -134,6 +136,7 @@ class TraceChecker:
                 pending.waiting.append(line)
             else:
                 self.steps.explain(line)
+                self.past.check_leader(line)
 
     def _explain_all(self, lines: list[Line]) -> None:
         """Explain lines whose state is on the disk now."""
@@ -141,6 +144,7 @@ class TraceChecker:
             self._begin(line)
             try:
                 self.steps.explain(line)
+                self.past.check_leader(line)
             except TraceMismatch as mismatch:
                 self._fails(line, mismatch)
 
@@ -165,27 +169,53 @@ class TraceChecker:
                 wanted = short(getattr(self.steps.state_of(n), field))
                 raise TraceMismatch("init", f"{field} == {wanted}", f"{self.steps.name(line.node)} must start with {field} {wanted}")
             self.steps.remember(line.node, shown)
+            self.past.check_start(line)
             return
         lost = pending.take_all()
         pending.writing.clear()
         count = len(self.invalid_lines)
-        with self.steps.undone():
-            # The lost lines must be valid, too.
-            self._explain_all(lost)
+        counted = self._try_lost(lost)
         self._begin(line)
         if len(self.invalid_lines) > count:
             take_as_given(self.steps, line)  # what follows from invalid lines is not compared
         else:
             Restart(self.steps, line, lost, self.unlogged[line.node]).explain()
+            self._check_kept(line, lost, counted)
         self.steps.led[line.node] = {}
         self.steps.remember(line.node, shown)
+
+    def _try_lost(self, lost: list[Line]) -> tuple[int, int]:
+        """Check the lines that a crash undoes. Returns index and term of the last entry whose commit needed the node's own copy."""
+        counted = 0, 0
+        with self.steps.undone():
+            for line in lost:
+                self._explain_all([line])
+                if line.shown.role == "leader":
+                    index = int(self.steps.run.peek("counted", self.steps.nodes[line.node]))
+                    counted = max(counted, (index, line.shown.term))
+        return counted
+
+    def _check_kept(self, line: Line, lost: list[Line], counted: tuple[int, int]) -> None:
+        """A crash undoes lines, but neither a commit nor an election: what the node counted for them must be on its disk."""
+        shown, name = line.shown, self.steps.name(line.node)
+        index, term = counted
+        if index and (shown.last_log_term, shown.last_log_index) < (term, index):
+            why = f"{name} comes up without entry {index} of term {term}, but it counted itself when it committed that entry"
+            raise TraceMismatch("lose_unwritten", "self.counted[n] <= last", why, rule=NAMED["leader counts what it has written"])
+        won = ("leader", shown.term, line.node)
+        if shown.voted_for is not None or all((w.shown.role, w.shown.term, w.shown.voted_for) != won for w in lost):
+            return
+        voters = {p for p in range(len(self.pending)) if Message("vote_reply", p, line.node, shown.term, (True,)) in self.steps.sent}
+        if voters and not any(quorum <= voters for quorum in self.steps.quorums(self.steps.nodes[line.node])):
+            why = f"{name} comes up without its vote of term {shown.term}, but it counted that vote when it became leader"
+            raise TraceMismatch("restart", f"voted_for == {name}", why, rule=NAMED["votes and terms survive a restart"])
 
     # --- Messages
 
     def _arrives(self, m: Message) -> None:
         self._heard |= {(m.kind, m.target, m.source, 0), (m.kind, m.target, m.source, m.term)}
         if m not in self.steps.sent:
-            if self._is_older(m):
+            if self.past.has_made(m):
                 deliver(self.steps, m)
                 return
             if not self.pending[m.source].started:
@@ -193,17 +223,13 @@ class TraceChecker:
                 raise TraceMismatch(HANDLERS[m.kind], "message in sent", why)
             raise never_sent(self.steps, m, self._sent_at)
 
-    def _is_older(self, m: Message) -> bool:
-        """Whether a message may be from before the trace, or reply to one from before."""
-        return m.source in self.given and self.given[m.source].may_have_sent(m)
-
     def _send(self, line: Line, m: Message) -> None:
         """Check a sent message. The spec's node must have created it, or creates it now."""
         steps = self.steps
         if m.kind in APPENDS:
             self._explain_leader(self.pending[line.node])
             self._begin(line)
-        elif m.kind in REPLY_KINDS and not self._is_older(m):
+        elif m.kind in REPLY_KINDS and not self.past.has_made(m):
             self._check_reply(m)
         said = steps.spoken(m)
         if m.kind == "install_snapshot":
@@ -285,7 +311,7 @@ class TraceChecker:
         run, n = self.steps.run, self.steps.nodes[m.source]
         if said in run.peek(variable):
             return
-        if m.kind in ("request_vote", *REPLY_KINDS) and self._is_older(m):
+        if m.kind in ("request_vote", *REPLY_KINDS) and self.past.has_made(m):
             run.add(variable, said)
             return
         if isinstance(said, AppendReply):

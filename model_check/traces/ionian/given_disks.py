@@ -29,12 +29,27 @@ class GivenDisk(NamedTuple):
         """Up to where the log is committed for certain."""
         return max(self.state.commit_index, self.state.snapshot_index or 0)
 
+    @property
+    def committed_term(self) -> int:
+        """The term of the last committed entry if the first state shows it, else 0."""
+        return self.state.last_log_term if self.committed == self.state.last_log_index else 0
+
     def may_have_sent(self, m: Message) -> bool:
         """Whether the node may have sent a message before the trace began: nothing on its disk contradicts it."""
         state = self.state
+        role = state.role if m.term == state.term else None
         match m.kind, m.said:
-            case "append_entries", (prev, _, entries, _):
+            case "append_entries", (prev, prev_term, entries, commit):
                 fits = tuple(self.log[prev : prev + len(entries)]) == entries
+                fits &= max([prev_term, *(term for term, _ in entries)]) <= m.term
+                if role == "leader":
+                    fits &= self._has(prev, prev_term) and commit <= self.committed
+                elif role is not None:
+                    fits &= role == "follower" and state.voted_for in (m.source, None)
+            case "request_vote", last_entry if role == "candidate":
+                fits = last_entry == (state.last_log_index, state.last_log_term)
+            case "install_snapshot", (last, last_term) if role == "leader":
+                fits = self._has(last, last_term) and last <= self.committed
             case "append_reply", (True, match_index):
                 fits = match_index <= state.last_log_index
             case "vote_reply", (True,):
@@ -44,6 +59,9 @@ class GivenDisk(NamedTuple):
             case _:
                 fits = True
         return m.term <= state.term and fits
+
+    def _has(self, index: int, term: int) -> bool:
+        return index == 0 or (index <= len(self.log) and self.log[index - 1][0] == term)
 
 
 def common_length(log: Sequence[object], other: Sequence[object]) -> int:

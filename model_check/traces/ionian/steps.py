@@ -85,10 +85,22 @@ class Steps:
             elif state.role == "leader":
                 for p in given.keys() - {node}:
                     self.run.assign("match_index", (n, self.nodes[p]), Index(common_length(disk.log, given[p].log)))
+                self.run.assign("counted", n, Index(self._counted_before(node, given)))
         most = max(given.values(), key=lambda disk: disk.committed)
         committed = Seq(Index, 0, tuple(map(self.entry, most.log[: most.committed])))
         variables = dict(self.run.state.items(), committed=committed, commit_terms=Seq(Index, 0, tuple(entry.term for entry in committed)))
         self.run = Run(self.run.protocol, State(tuple(variables), tuple(variables.values())))
+
+    def _counted_before(self, leader: int, given: Mapping[int, GivenDisk]) -> int:
+        """The entry for whose commit a leader has needed its own copy before the trace began; 0 if there is none."""
+        n, own = self.nodes[leader], given[leader]
+        committed = min(max(disk.committed for disk in given.values() if disk.state.term <= own.state.term), len(own.log))
+        holders = {p for p in given if p != leader and common_length(own.log, given[p].log) >= committed}
+        if not any(quorum <= holders for quorum in self.quorums(n)):
+            return committed
+        # The voters before a change are unknown, so they may have needed the leader.
+        changes = [i for i, (_, command) in enumerate(own.log[:committed]) if isinstance(command, Configuration)]
+        return max(changes, default=0)
 
     def assign(self, n: Node, shown: Shown, log: Sequence[Entry]) -> None:
         """Give the spec's node a state and a log, without a step."""
