@@ -38,6 +38,9 @@ def test_the_verdict_is_that_of_trying_every_first_value(model: Model) -> None:
     @given(histories(model))
     def agree(operations: list[Operation]) -> None:
         result = checked(*operations, model=model)
+        if all(o.outcome != "ok" for o in operations):
+            assert result.verdict == "undecided"
+            return
         assert (result.verdict == "linearizable") == fits_some_first_value(operations, model)
         seen.add(result.verdict)
         if result.violation is None:

@@ -27,7 +27,9 @@ from model_check.histories.search import Search, Stuck, Timeout
 
 
 def verdict(operations: Sequence[Operation], model: Model) -> bool:
-    return check_history(history(*operations), model).verdict == "linearizable"
+    found = check_history(history(*operations), model).verdict
+    assert (found == "undecided") == all(o.outcome != "ok" for o in operations)
+    return found != "not_linearizable"
 
 
 def happened(operations: Sequence[Operation]) -> list[Operation]:

@@ -153,7 +153,8 @@ def test_a_report_fits_into_a_terminal_and_ends_with_the_next_command(lines: lis
 def test_valid_traces_say_what_was_not_checked(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     checked([HEADER, *REPLICATION], tmp_path)
     assert run(["trace", "validate", str(tmp_path / "trace.ndjson")]) == 0
-    verdict, open_question = capsys.readouterr().out.splitlines()
+    verdict, monitor, open_question = capsys.readouterr().out.splitlines()
+    assert monitor == "monitor: safe with 1 leader, up to commit index 1"
     assert verdict.startswith(f"VALID  {tmp_path / 'trace.ndjson'}: 13 events match the spec")
     assert open_question == "Not checked: whether clients are served, and what they read (ionian linearize)."
 
