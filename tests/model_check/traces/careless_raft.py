@@ -6,7 +6,7 @@ from the mistake, so a validator that overlooks it meets two leaders or a lost c
 
 from dataclasses import dataclass, field
 
-from tests.model_check.traces.ionian_traces import HEADER, message, send
+from tests.model_check.traces.ionian_traces import HEADER, NEW, message, send, start
 
 MISTAKES = (
     *("loses entries", "loses vote", "votes twice", "votes for any log", "boasts of its log"),
@@ -47,16 +47,16 @@ class Cluster:
         self.nodes = {name: Node(name) for name in "abc"}
         self.first_voters = list("abc"[: draw.randint(1, 3) if changes_members else 3])
         self.delayed, self.snapshots = [], {}
-        self.begin_trace()
-
-    def begin_trace(self):
-        """Forget all lines so far. Messages stay on their way."""
+        self.first_mistake = None
         writes = "logged" if self.logs_writes else "at once"
         self.lines = [HEADER | {"voters": self.first_voters, "writes": writes}]
         self.lines += [node.line("start") for node in self.nodes.values()]
 
     def errs(self, mistake):
-        return self.mistake == mistake and self.draw.random() < 0.5
+        if self.mistake != mistake or self.draw.random() < 0.5:
+            return False
+        self.first_mistake = self.first_mistake or len(self.lines)
+        return True
 
     def move(self):
         node = self.draw.choice([*self.nodes.values(), *self.leaders() * 4])
@@ -157,7 +157,7 @@ class Cluster:
             self.show(node, "step")
 
     def restart(self, node):
-        least = node.snapshot if self.errs("loses entries") else node.written
+        least = node.snapshot if node.log and self.errs("loses entries") else node.written
         del node.log[self.draw.randint(least, len(node.log)) :]
         node.vote = None if self.errs("loses vote") else node.vote
         node.role, node.commit, node.written = "follower", node.snapshot, len(node.log)
@@ -199,7 +199,8 @@ class Cluster:
         node.role, prev = "follower", m["prev_log_index"]
         last = prev + len(m["entries"])
         reply = {"kind": "append_reply", "success": True, "match_index": last}
-        if last <= len(node.log) and self.errs("acknowledges without storing"):
+        conflicts = last <= len(node.log) and node.log[prev:last] != m["entries"]
+        if conflicts and self.errs("acknowledges without storing"):
             return reply
         if prev > len(node.log):
             return None
@@ -233,18 +234,28 @@ def careless_trace(draw, mistake):
         cluster = _run(draw, mistake)
         if cluster.is_harmed or mistake is None:
             break
-    return cluster.lines
+    if cluster.changes_members or draw.random() < 0.25:
+        return cluster.lines
+    latest = cluster.first_mistake or draw.randint(4, len(cluster.lines))
+    return from_the_middle(cluster.lines, max(4, latest - draw.choice((0, 1, 2, 3, 5, 9, 20))))
+
+
+def from_the_middle(lines, cut):
+    """The trace of a tracer that is switched on before a line."""
+    if cut < len(lines) and lines[cut]["event"] == "written":
+        cut -= 1
+    last = {line["node"]: line for line in lines[:cut] if "role" in line}
+    starts = [start(node, **{name: line[name] for name in NEW}) for node, line in last.items()]
+    return [lines[0], *starts, *lines[cut:]]
 
 
 def _run(draw, mistake):
-    """A correct beginning, perhaps not traced; mistakes; then the worst log tries to win."""
+    """A correct beginning; mistakes; then the worst log tries to win."""
     logs_writes = mistake == "counts unwritten" or draw.random() < 0.2
     changes_members = mistake == "changes early" or draw.random() < 0.2
     cluster = Cluster(draw, logs_writes=logs_writes, changes_members=changes_members)
     for _ in range(draw.randrange(20)):
         cluster.move()
-    if not changes_members and draw.random() < 0.7:
-        cluster.begin_trace()
     cluster.mistake = mistake
     for _ in range(draw.randrange(7)):
         cluster.move()

@@ -113,9 +113,9 @@ def main(count, first=0):
         if outcome.isupper():
             lines = trace_of(seed)
             found = monitor_alone(lines).findings or [validator_alone(lines).reason]
-            print(f"seed {seed}: {outcome}: {found[0].why}")
+            sys.stdout.write(f"seed {seed}: {outcome}: {found[0].why}\n")
     for (kind, outcome), times in sorted(totals.items()):
-        print(f"{times:6} {kind}: {outcome}")
+        sys.stdout.write(f"{times:6} {kind}: {outcome}\n")
     return any(outcome.isupper() for _, outcome in totals)
 
 
