@@ -3,7 +3,8 @@
 A call of `Cluster` depends on all calls before it. It names a message by its position on a link, and a timer expires after a certain number of ticks.
 So a run that is shortened consists of steps (`Step`), which say what is meant:
 
-- `deliver` and `lose` name a message by its kind and by the step that caused it. If this step is gone, the message of the nearest step stands for it.
+- `deliver`, `redeliver` and `lose` name a message by its kind and by the step that caused it.
+  If this step is gone, the message of the nearest step stands for it.
 - `expire`: the node's clock ticks until its role or term changes. `resend`: it ticks until the node has something to send.
 - Disk writes may be left out. A node then writes when one of its messages is needed, and at the end of the run.
 - `any`: a random step that is possible at this moment.
@@ -23,7 +24,7 @@ from conformance.making.limits import limits_restored
 MOST_TICKS = 25
 """A timer that has not expired after so many ticks is not running."""
 WRITES = ("begin", "finish")
-_BETWEEN = ("deliver", "lose", "transfer", "report", "disconnect")
+_BETWEEN = ("deliver", "redeliver", "lose", "transfer", "report", "disconnect")
 """The methods of Cluster whose first two arguments are nodes."""
 
 Name: TypeAlias = tuple[type, int, int]
@@ -63,6 +64,8 @@ class Repetition:
                 name, n, *rest = move
                 if name in ("deliver", "lose"):
                     move = (name, n, rest[0], self._waiting(n, rest[0])[rest[1] if rest[1:] else 0], any(rest[2:]))
+                elif name == "redeliver":
+                    move = (name, n, rest[0], self._ever_sent(n, rest[0])[rest[1]])
                 self._begin(Step(number, move))
                 timers = {"resend": self._output, "expire": self._standing} if name == "tick" else {}
                 before = {timer: effect(n) for timer, effect in timers.items()}
@@ -89,12 +92,17 @@ class Repetition:
         match step.move:
             case ("deliver" | "lose" as name, sender, receiver, wanted, again):
                 if name == "deliver":
-                    self._write(sender, lambda: any(kind is wanted[0] and cause >= wanted[1] for kind, cause, _ in self._waiting(sender, receiver)))
+                    self._write(sender, lambda: _has(self._waiting(sender, receiver), wanted))
                 waiting = self._waiting(sender, receiver)
-                if alike := [found for found in waiting if found[0] is wanted[0]]:
-                    found = min(alike, key=lambda found: (abs(found[1] - wanted[1]), abs(found[2] - wanted[2])))
+                if found := _nearest(waiting, wanted):
                     self._begin(Step(step.number, (name, sender, receiver, found, again)))
                     getattr(c, name)(sender, receiver, waiting.index(found), *([again] if again else []))
+            case ("redeliver", sender, receiver, wanted):
+                self._write(sender, lambda: _has(self._ever_sent(sender, receiver), wanted))
+                sent = self._ever_sent(sender, receiver)
+                if found := _nearest(sent, wanted):
+                    self._begin(Step(step.number, ("redeliver", sender, receiver, found)))
+                    c.redeliver(sender, receiver, sent.index(found))
             case ("expire" | "resend" as timer, n):
                 if timer == "resend":
                     self._write(n, lambda: not c.hosts[n].has_work())
@@ -130,7 +138,7 @@ class Repetition:
         self._name_messages()
         self.steps.append(step)
         name, n, *rest = step.move
-        n = rest[0] if name == "deliver" else n
+        n = rest[0] if name in ("deliver", "redeliver") else n
         if name not in (*WRITES, "lose") and n in self._causes:
             del self._causes[n]
             self._causes[n] = step.number
@@ -147,6 +155,10 @@ class Repetition:
         self._name_messages()
         return [self._names[id(m)] for m in self.cluster.links[sender, receiver]]
 
+    def _ever_sent(self, sender: int, receiver: int) -> list[Name]:
+        self._name_messages()
+        return [self._names[id(m)] for m in self.cluster.history[sender, receiver]]
+
     def _name_messages(self) -> None:
         for m in self.cluster.sent[self._named :]:
             key = self._causes[m.sender], m.sender, m.receiver, type(m)
@@ -159,6 +171,17 @@ class Repetition:
 
     def _output(self, n: int) -> tuple[Any, Any]:
         return self.cluster.hosts[n].has_work(), len(self.cluster.sent)
+
+
+def _has(names: list[Name], wanted: Name) -> bool:
+    """Whether the wanted message is among some, or a later one of its kind."""
+    return any(kind is wanted[0] and cause >= wanted[1] for kind, cause, _ in names)
+
+
+def _nearest(names: list[Name], wanted: Name) -> Name | None:
+    """The message of the same kind whose cause is nearest to that of the wanted one."""
+    alike = [found for found in names if found[0] is wanted[0]]
+    return min(alike, key=lambda found: (abs(found[1] - wanted[1]), abs(found[2] - wanted[2])), default=None)
 
 
 def renamed(steps: list[Step], names: dict[int, int | None]) -> list[Step]:

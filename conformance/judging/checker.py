@@ -43,6 +43,10 @@ class Unreadable(IonianError):
 class WrongEvent(Exception):
     """The present event is wrong, and no variable of the spec shows it. The checker turns the message into a RefinementViolation."""
 
+    def __init__(self, wrong: str = "", rule: str = "") -> None:
+        super().__init__(wrong)
+        self.rule = rule
+
 
 class RefinementChecker(ABC):
     """Follows the events of an implementation with steps of its spec.
@@ -66,6 +70,10 @@ class RefinementChecker(ABC):
     @abstractmethod
     def abstract_state(self) -> Hashable:
         """The spec's state without the names of nodes and the size of numbers. It guides the search for runs, and decides no verdict."""
+
+    def covered(self) -> Collection[str]:
+        """The optional checks that this run has had."""
+        return ()
 
     def undo(self, mark: int) -> list[Step]:
         """Take the run back to a mark; the steps taken since."""

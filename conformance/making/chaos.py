@@ -13,6 +13,7 @@ from typing import Any, TypeAlias
 
 from conformance.judging.checker import RefinementChecker
 from conformance.making.cluster import Cluster, Move
+from conformance.making.echoes import echo
 from conformance.making.limits import limits_of
 from impl.simulation import events
 from impl.simulation.host import Host
@@ -102,6 +103,9 @@ class Chaos:
         else:
             c.deliver(*link, position, random.random() < self._duplication)
         c.arrived(message, not lost)
+
+    def _echo(self, n: int) -> None:
+        echo(self.cluster, n, self.random)
 
     def _write(self, n: int) -> None:
         if n in self.cluster.writing:

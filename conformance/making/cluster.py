@@ -62,6 +62,8 @@ class Cluster:
         """Their number, with those that `recover` stands for."""
         self.sent: list[Any] = []
         """All messages so far."""
+        self.history: dict[tuple[int, int], list[Any]] = {link: [] for link in self.links}
+        """The same messages, for each link."""
         self.writing: set[int] = set()
         """The nodes whose disk write has not finished."""
         self.requests = 0
@@ -188,6 +190,14 @@ class Cluster:
         self.hosts[receiver].receive(message)
         self.checker(events.Deliver(receiver, message))
 
+    def redeliver(self, sender: int, receiver: int, number: int) -> None:
+        """A copy of an old message arrives. `number` counts all messages of the link, from 0 on."""
+        history = self.history[sender, receiver]
+        if number < len(history) and self.hosts[receiver].node is not None:
+            self._note("redeliver", sender, receiver, number)
+            self.hosts[receiver].receive(history[number])
+            self.checker(events.Deliver(receiver, history[number]))
+
     def lose(self, sender: int, receiver: int, position: int = 0) -> None:
         """A message is lost."""
         waiting = self.links[sender, receiver]
@@ -258,6 +268,7 @@ class Cluster:
         self.sent += sent
         for m in sent:
             self.links[m.sender, m.receiver].append(m)
+            self.history[m.sender, m.receiver].append(m)
 
     def _note(self, *move: Any) -> None:
         self.calls += 1
@@ -369,6 +380,8 @@ class Play:
             with suppress(Exception):  # the failure that this run is about
                 if name in ("deliver", "lose"):
                     effect.message = cluster.links[arguments[0], arguments[1]][arguments[2] if len(arguments) > 2 else 0]
+                if name == "redeliver":
+                    effect.message = cluster.history[arguments[0], arguments[1]][arguments[2]]
                 if name != "recover":  # it is the last call, and would take long
                     getattr(cluster, name)(*arguments)
             number = effect.number
@@ -418,7 +431,7 @@ class Effect:
     def _attempted(self) -> events.Event | None:
         """The event that failed, as far as the call shows it."""
         match self.move:
-            case ("deliver", _, receiver, *_):
+            case ("deliver" | "redeliver", _, receiver, *_):
                 return events.Deliver(receiver, self.message)
             case ("begin", node):
                 return events.BeginWrite(node, [])

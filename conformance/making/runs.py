@@ -17,7 +17,7 @@ from conformance.making.cluster import Cluster, Play
 from conformance.making.limits import limits_restored
 from conformance.making.outcome import Failure, Outcome
 from conformance.making.quorums import draw_quorums
-from conformance.making.schedules import Guide, Player
+from conformance.making.schedules import Guide, Player, Route
 from conformance.making.situations import settle
 from impl.simulation.cluster import Cluster as SimulatedCluster
 from impl.simulation.events import Event
@@ -38,6 +38,9 @@ _BRIEF = 5
 _BRIEF_EVENTS = 1_000
 GUIDED, SCRIPTED, UNDECIDED = "guided runs", "scripted runs", "undecided"
 """Counted in `Outcome.covered`."""
+ROUTED = "runs along ways that the explorer found"
+_AFTER_A_ROUTE = 10
+"""The number of random actions at the end of a route."""
 BY_HAND = SCRIPTED
 """Its former name."""
 _GUIDED_SEEDS = range(5, 1 << 62, 3)
@@ -73,6 +76,8 @@ class Runs:
         weighted: Whether the implementation accepts other quorum systems than majorities.
         guided_runs: The number of runs in a guided search.
         make_node: Of a user's Raft: `module:function` or `path/to/file.py:function`.
+        routes: Behaviours of the spec that runs follow.
+        beliefs: What the checker compares if the nodes show it.
     """
 
     cluster: type[Cluster]
@@ -85,6 +90,8 @@ class Runs:
     weighted: bool = False
     guided_runs: int = 80
     make_node: str = ""
+    routes: Sequence[Route] = ()
+    beliefs: Sequence[str] = ()
 
     @property
     def name(self) -> str:
@@ -110,6 +117,9 @@ class Runs:
             yield from (self.scenario(happens, nodes) for happens in self.scenarios.get(nodes, ()))
         if nodes > 1:
             yield from (self.situation(number, seed, nodes) for number in range(len(self.situations)))
+        for number, route in enumerate(self.routes):
+            if route.nodes <= nodes and (seed < _SCENARIO_SEEDS or (number + seed) % 3 == 0):
+                yield self.routed(number, seed, nodes)
         yield self.chaos(seed, nodes)
         if not self.make_node:  # the simulator runs only Ionian's own implementations
             yield self.simulation(seed, nodes)
@@ -180,6 +190,21 @@ class Runs:
 
         return self._followed(go, cluster.checker, cluster.play, Counter([GUIDED]))
 
+    def routed(self, number: int, seed: int, nodes: int) -> Outcome:
+        """A run that follows one of the routes, and goes on with random actions."""
+        route = self.routes[number]
+        random = Random(f"route {number} of {seed}")
+        cluster = self.cluster(nodes, seed, **{**self._settings(random, nodes), **route.settings})
+
+        def go() -> None:
+            route.follow(cluster, random)
+            player = Player(cluster)
+            for action in Guide(self.cluster, nodes, random).draw().actions[:_AFTER_A_ROUTE]:
+                player.play(action)
+            cluster.recover(bare_majority(random, cluster))
+
+        return self._followed(go, cluster.checker, cluster.play, Counter([ROUTED]))
+
     def simulation(self, seed: int, nodes: int) -> Outcome:
         """A run of the simulator, with faults and clients."""
         settings = self._settings(Random(f"settings of {seed}"), nodes)
@@ -211,7 +236,7 @@ class Runs:
             failed = play()
             failure = Failure(error, failed, len(failed.moves))
         steps = Counter(step.action for step in checker.run.steps)
-        return Outcome(checker.events, steps.total(), failure, covered=steps + (covered or Counter()))
+        return Outcome(checker.events, steps.total(), failure, covered=steps + Counter(checker.covered()) + (covered or Counter()))
 
 
 def _refuse_unreadable(error: Exception) -> None:

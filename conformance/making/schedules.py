@@ -10,11 +10,13 @@ The search keeps each schedule that brings the spec to a new abstract state, and
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Mapping, Sequence
 from random import Random
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Protocol
 
 from conformance.judging.progress import leader_of
+from conformance.making.cluster import Cluster
+from conformance.making.echoes import echo
 from conformance.making.situations import MOST_TICKS, propose_many, reboot, rest
 
 _LENGTH = 40
@@ -25,6 +27,8 @@ _RIVALS = 16
 """The rarest of so many random states is chosen."""
 _KINDS = {"elect": 5, "propose": 5, "heartbeat": 3, "read": 2, "old_messages": 4, "old_message": 2, "reboot": 1.5, "stall": 1, "compact": 2, "transfer": 0.5}
 """The methods of Player, and how often each is drawn."""
+_OPTIONAL = {"echo": 3}
+"""More of them, for clusters whose random runs have these events."""
 
 
 class Action(NamedTuple):
@@ -46,6 +50,21 @@ class Schedule(NamedTuple):
 
     seed: int
     actions: tuple[Action, ...]
+
+
+class Route(Protocol):
+    """A behaviour of the spec that a cluster can follow."""
+
+    @property
+    def nodes(self) -> int:
+        """The fewest nodes that it needs."""
+
+    @property
+    def settings(self) -> Mapping[str, object]:
+        """The settings that it needs."""
+
+    def follow(self, cluster: Any, random: Random) -> None:
+        """Cause the events that the steps stand for, as far as the nodes go along."""
 
 
 class Player:
@@ -116,6 +135,9 @@ class Player:
             if waiting := self._old[sender, n]:
                 self.c.deliver(sender, n, len(self.c.moves) % waiting, again=True)
 
+    def _echo(self, n: int, _: Sequence[int]) -> None:
+        echo(self.c, n, Random(len(self.c.moves)))
+
     def _reboot(self, n: int, _: Sequence[int]) -> None:
         self.c.begin(n)
         reboot(self.c, n, len(self.c.moves) % 4)
@@ -133,9 +155,10 @@ class Player:
 class Guide:
     """Draws schedules, and learns from the abstract states that they reach."""
 
-    def __init__(self, cluster: type, nodes: int, random: Random) -> None:
+    def __init__(self, cluster: type[Cluster], nodes: int, random: Random) -> None:
         self._random, self._ids = random, range(1, nodes + 1)
         self._kinds = {kind: weight for kind, weight in _KINDS.items() if kind not in ("compact", "transfer") or hasattr(cluster, kind)}
+        self._kinds |= {kind: weight for kind, weight in _OPTIONAL.items() if kind in cluster.weights}
         self.visits: Counter[Hashable] = Counter()
         """The number of runs that have reached each state."""
         self._corpus: dict[Hashable, Schedule] = {}

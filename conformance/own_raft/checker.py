@@ -48,6 +48,10 @@ class Checker:
         if not isinstance(event, events.Crash):
             self._follow(event)
 
+    def covered(self) -> tuple[str, ...]:
+        """There are no optional checks."""
+        return ()
+
     def _follow(self, event: events.Event) -> None:
         host, mark = self.hosts[event.host], self.run.mark()
         log = host.log()

@@ -11,11 +11,13 @@ from conformance.judging.describe import describe_event
 from conformance.judging.reads import Reads
 from conformance.judging.search import Candidates
 from conformance.judging.violation import Difference, RefinementViolation, sent_before_written
+from conformance.raft.beliefs import Belief, Beliefs
 from conformance.raft.comparison import Comparison
 from conformance.raft.crashes import explain_crash
 from conformance.raft.mapping import NodeState, View, snapshot_index, view_of
 from conformance.raft.reasons import Append, explain_differences
 from conformance.raft.steps import HANDLERS, NodeEvent, RaftSearch
+from conformance.raft.timers import ElectionTimer
 from conformance.raft.translation import Translation
 from impl.raft import Entries, Raft, Ready, messages
 from impl.simulation import events
@@ -23,6 +25,7 @@ from impl.simulation.raft_host import RaftHost
 from model_check.behaviour.refusal import false_helpers
 from model_check.behaviour.run import Run
 from model_check.traces.raft_rules import CANDIDATE_YIELDS
+from model_check.traces.reasons import Reason
 from spec.deployed_raft import DeployedRaft
 from spec.language import Scope
 from spec.raft import Node, Role
@@ -47,6 +50,8 @@ class TrackedNode:
     """The events of the Ready that is being written. They count when the write has finished."""
     handed_out: tuple[Ready, View] | None = None
     """This Ready, and the node when it handed it out."""
+    belief: Belief | None = None
+    """What the node believes after its last event."""
 
 
 class Checker(RefinementChecker):
@@ -65,6 +70,8 @@ class Checker(RefinementChecker):
         self.nodes = {n: NodeState(host, Node(n - 1), view_of(_node(host))) for n, host in hosts.items()}
         self.comparison = Comparison(self.run, self.translation, self.nodes.values())
         self.reads = Reads(hosts, lambda some: 2 * len(some) > len(hosts))
+        self.beliefs = Beliefs(self.run)
+        self._timers = {n: _timer(host) for n, host in hosts.items()}
         self._empty = 0
         self._tracked = {n: TrackedNode(s, s.view) for n, s in self.nodes.items()}
         self._handlers: dict[type, Callable[[TrackedNode, Any], None]] = {
@@ -86,7 +93,11 @@ class Checker(RefinementChecker):
         try:
             self._handlers.get(type(event), self._queue)(tracked, event)
         except WrongEvent as error:
-            raise self._violation(tracked, self.run.mark(), event, note=str(error)) from None
+            raise self._broken_rule(tracked, event, error) from None
+
+    def covered(self) -> set[str]:
+        """The kinds of beliefs that were compared."""
+        return self.beliefs.shown
 
     def abstract_state(self) -> Hashable:
         """For each node: whether it leads, the ranks of its log by last term and by length, and whether its log conflicts with the most recent one."""
@@ -107,12 +118,18 @@ class Checker(RefinementChecker):
         node = _node(t.state.host)
         view = view_of(node)
         changed = view != t.view
-        if not changed and not (type(event) is events.Deliver and type(event.message) in HANDLERS):
+        self._timers[event.host].observe(event)
+        if type(event) is events.Deliver:
+            self.beliefs.receive(event.message)
+        belief = self.beliefs.read(event.host, node)
+        new_belief = None if belief == t.belief else belief
+        t.belief = belief
+        if not changed and new_belief is None and not (type(event) is events.Deliver and type(event.message) in HANDLERS):
             return
         appended = None
         if view.role is Role.LEADER and view.last_index > t.view.last_index:
             appended = _entries(node, t.view.last_index + 1, view.last_index)
-        t.pending.append(NodeEvent(self.events, event, view, changed, appended))
+        t.pending.append(NodeEvent(self.events, event, view, changed, appended, new_belief))
         t.view = view
 
     def _read(self, t: TrackedNode, event: events.Read) -> None:
@@ -123,6 +140,7 @@ class Checker(RefinementChecker):
         """A leader's Ready counts at once, because its AppendEntries leave at once. Any other Ready counts when it is on disk."""
         s, ready = t.state, t.state.host.writing
         assert ready is not None, "begin_write has queued a Ready"
+        self._timers[event.host].hands_out(ready)
         self._queue(t, event)  # the node may do work in `ready`
         t.writing, t.pending, t.handed_out = t.pending, [], (ready, t.view)
         mark, leads = self._begin(), t.view.role is Role.LEADER
@@ -181,6 +199,7 @@ class Checker(RefinementChecker):
     def _restart(self, t: TrackedNode, event: events.Restart) -> None:
         """The node starts from its disk."""
         t.view = t.state.view = view_of(_node(t.state.host))
+        self._timers[event.host] = _timer(t.state.host)
         self._compare(t, self._begin(), event, [])
 
     def _compact(self, t: TrackedNode, event: events.Compact) -> None:
@@ -203,6 +222,11 @@ class Checker(RefinementChecker):
             if found and not self._explain_otherwise(t, e, mark, sent):
                 raise self._violation(t, mark, e.event, found, number=e.number, batch=[e], after=e.view)
             t.state.commit_index = e.view.commit_index
+            if e.belief is not None:
+                try:
+                    self.beliefs.compare(t.state.host.id, e.belief)
+                except WrongEvent as error:
+                    raise self._broken_rule(t, e.event, error, e.number) from None
 
     def _explain_otherwise(self, t: TrackedNode, e: NodeEvent, mark: int, sent: Sequence[messages.Message]) -> bool:
         """Search for other steps than the guessed ones. If there are none, take the guessed ones again."""
@@ -217,6 +241,13 @@ class Checker(RefinementChecker):
         differences = self.comparison.of_node(t.state) + self.comparison.of_messages(mark, sent)
         if differences:
             raise self._violation(t, mark, event, differences, batch=batch, sent=sent)
+
+    def _broken_rule(self, t: TrackedNode, event: events.Event, error: WrongEvent, number: int = 0) -> RefinementViolation:
+        self.search.refusals.clear()
+        found = self._violation(t, self.run.mark(), event, note=str(error), number=number)
+        if error.rule:
+            found.reason = Reason(str(error), error.rule)
+        return found
 
     def _violation(
         self,
@@ -265,6 +296,10 @@ class Checker(RefinementChecker):
 def _node(host: RaftHost) -> Raft:
     assert host.node is not None, "the node is up"
     return host.node
+
+
+def _timer(host: RaftHost) -> ElectionTimer:
+    return ElectionTimer(host.id, _node(host), host.config.election_ticks)
 
 
 def _holds_work(ready: Ready) -> bool:

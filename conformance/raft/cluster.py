@@ -19,7 +19,7 @@ class Cluster(cluster.Cluster):
     checker_class = Checker
     refusals = (ProposalRefused,)
     brisk: ClassVar[Mapping[str, Any]] = {"election_ticks": 2, "pre_vote": False}
-    weights: ClassVar[Mapping[str, float]] = {**cluster.Cluster.weights, "read": 2, "compact": 3, "hand_over": 1, "propose_batch": 1}
+    weights: ClassVar[Mapping[str, float]] = {**cluster.Cluster.weights, "read": 2, "compact": 3, "hand_over": 1, "propose_batch": 1, "echo": 1}
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         super().__init__(nodes, seed, **settings)

@@ -11,8 +11,10 @@ from typing import Any
 from conformance.judging.progress import World
 from conformance.making.runs import Runs, with_settings
 from conformance.making.situations import MOST_TICKS, answer, propose_many, reboot, round_trip, talk, tell
+from conformance.raft import beliefs
 from conformance.raft.cluster import Cluster
 from conformance.raft.duties import DUTIES
+from conformance.raft.routes.follow import stored_routes
 from conformance.raft.situations import SITUATIONS, snapshot_under_way, terms_ahead_of_the_longest_log
 from impl.raft.messages import InstallSnapshot
 from spec.deployed_raft import DeployedRaft
@@ -255,5 +257,14 @@ def draw_settings(random: Random) -> dict[str, Any]:
     }
 
 
-RUNS = Runs(Cluster, DeployedRaft, draw_settings, SCENARIOS, SETTINGS, situations=SITUATIONS)
+RUNS = Runs(
+    Cluster,
+    DeployedRaft,
+    draw_settings,
+    SCENARIOS,
+    SETTINGS,
+    situations=SITUATIONS,
+    routes=tuple(stored_routes().values()),
+    beliefs=beliefs.KINDS,
+)
 """How `impl/raft` is run."""

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from conformance.judging.search import StepSearch
+from conformance.raft.beliefs import Belief
 from conformance.raft.mapping import NodeState, View, snapshot_index
 from conformance.raft.translation import SpecMessage, Translation
 from impl.raft import Entries, messages
@@ -37,6 +38,8 @@ class NodeEvent:
     """Whether the event changed the node."""
     appended: Entries | None
     """The entries that a leader appended."""
+    belief: Belief | None = None
+    """What the node believes after the event, if that has changed."""
 
     @property
     def message(self) -> messages.Message | None:

@@ -14,7 +14,7 @@ from rich.text import Text
 from conformance.campaign import IMPLEMENTATIONS, MIX, Campaign, find_implementation
 from conformance.judging.progress import Stuck
 from conformance.judging.violation import BrokenDuty, RefinementViolation
-from conformance.making.runs import GUIDED, SCRIPTED, UNDECIDED
+from conformance.making.runs import GUIDED, ROUTED, SCRIPTED, UNDECIDED
 from ionian.cli.common import stats_option
 from ionian.cli.files import result_options, write_json
 from ionian.report.check import console, put, verdict_line
@@ -24,7 +24,7 @@ from ionian.report.recording import Recording
 from model_check.behaviour.files import write_file
 from model_check.behaviour.progress import live
 from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.behaviour.wording import counted, duration, number
+from model_check.behaviour.wording import counted, duration, listed, number
 
 _SEEDS = 28
 """With so many, a correct implementation takes about a minute."""
@@ -115,8 +115,8 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
     if any(campaign.situations.values()):
         rarest = sorted(campaign.situations.items(), key=lambda item: item[1])[:_RAREST]
         put(out, f"rarest situations: {', '.join(f'{_words(name)} {times}' for name, times in rarest)}", 2)
-    if kinds := [f"{number(campaign.covered[kind])} {kind}" for kind in (SCRIPTED, GUIDED) if campaign.covered[kind]]:
-        put(out, f"including {' and '.join(kinds)}", 2)
+    if kinds := [f"{number(campaign.covered[kind])} {kind}" for kind in (SCRIPTED, GUIDED, ROUTED) if campaign.covered[kind]]:
+        put(out, f"including {listed(kinds)}", 2)
     put(out, f"not covered: {'; '.join(_gaps(campaign))}", 0)
     put(out, f"next: {_command(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}", 0)
 
@@ -125,10 +125,12 @@ def _gaps(campaign: Campaign) -> list[str]:
     """What the runs could not show."""
     never = [name for name, times in campaign.step_kinds.items() if not times]
     sizes = [str(nodes) for nodes in sorted({*MIX}) if nodes not in campaign.sizes]
+    unseen = [kind for kind in campaign.subject.beliefs if not campaign.covered[kind]]
     return [
         *([f"{', '.join(sizes)} nodes"] if sizes else []),
         *([f"the spec's step{'s' if len(never) > 1 else ''} {', '.join(never)}"] if never else []),
         *([f"progress in {counted(undecided, 'run')} with too many messages"] if (undecided := campaign.covered[UNDECIDED]) else []),
+        *([f"beliefs about {listed(unseen)}, which no node showed"] if unseen else []),
         "malformed messages",
         "real networks, disks and threads",
     ]

@@ -171,9 +171,10 @@ def _print_evidence(out: Console, d: RefinementViolation) -> None:
     words = _words(d, [*differences[:_DIFFERENCES], *(_guard(refusal) if refusal else [])])
     if words:
         put(out, f"where {'; '.join(words)}", 2)
-    if refusal is None and not d.note:
+    beside_the_spec = bool(d.note and d.reason and not differences)
+    if refusal is None and (beside_the_spec or not d.note):
         _print_rule(out, d)
-    if differences or refusal is not None or d.place:
+    if differences or refusal is not None or d.place or beside_the_spec:
         out.print()
 
 
@@ -199,7 +200,7 @@ def _print_state(out: Console, failure: Failure, d: RefinementViolation) -> None
     _section(out, "What still differs then:" if d.steps else "What differs:", list(dict.fromkeys(map(str, d.differences))))
     for refusal in (*d.refusals, *d.false_helpers, *(step.refusal for step in d.close if step.refusal is not None)):
         _section(out, f"The spec refuses {refusal.step} at {refusal.place}:", _guard(refusal))
-    if decisive_refusal(d) is None and not d.note:
+    if decisive_refusal(d) is None and not (d.note and d.differences):
         _print_rule(out, d)
     _section(out, "Steps that the spec allows instead:", [f"{n.step}, which changes {', '.join(n.changes)}" for n in d.close if n.refusal is None])
     out.print()

@@ -1,0 +1,37 @@
+"""Delivers copies of old messages much later: after elections, truncations and restarts."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+from dataclasses import fields
+from functools import cache
+from random import Random
+
+from conformance.making.cluster import Cluster
+
+_KINDS_AT_ONCE = 3
+
+
+def echo(cluster: Cluster, n: int, random: Random) -> None:
+    """A node receives old messages of a few kinds. Rare kinds are as likely as heartbeats.
+
+    Every node that has ever sent it such a message repeats one, so that together they are a quorum.
+    """
+    old: dict[Hashable, dict[int, list[int]]] = {}
+    for sender in cluster.hosts:
+        for number, message in enumerate(cluster.history[sender, n]):
+            old.setdefault(kind_of(message), {}).setdefault(sender, []).append(number)
+    for kind in random.sample([*old], min(_KINDS_AT_ONCE, len(old))):
+        for sender, numbers in old[kind].items():
+            cluster.redeliver(sender, n, random.choice(numbers))
+
+
+def kind_of(message: object) -> Hashable:
+    """The class of a message and its flags. So a refusal is another kind than a success."""
+    kind: type = type(message)
+    return kind, *[getattr(message, name) for name in _flags(kind)]
+
+
+@cache
+def _flags(kind: type) -> list[str]:
+    return [field.name for field in fields(kind) if field.type in (bool, "bool")]

@@ -1,0 +1,124 @@
+"""Turns the steps of a route into the events of a cluster.
+
+The code does more than the spec: a leader opens its term with an entry, and probes its followers.
+So a step names its message only by kind, sender and term.
+
+A cluster may have more nodes than the route. Each further node doubles one node of the route, and
+receives the same requests. Or it votes in all elections, and receives no entries.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from pathlib import Path
+from random import Random
+from typing import NamedTuple
+
+from conformance.making.situations import propose_many, reboot
+from conformance.raft.cluster import Cluster
+from impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
+
+FILE = Path(__file__).with_name("routes.json")
+_PROBES = 6
+"""After so many round trips, a leader has found where a follower's short log agrees."""
+
+
+class Cue(NamedTuple):
+    """A step of the spec."""
+
+    action: str
+    node: int
+    peer: int = 0
+    """The sender of the step's message."""
+    term: int = 0
+    """The term of this message."""
+    last_term: int = 0
+    """The term of its last entry; 0 if it has none."""
+
+
+class Route(NamedTuple):
+    """A behaviour of the spec."""
+
+    nodes: int
+    cues: tuple[Cue, ...]
+
+    @property
+    def settings(self) -> Mapping[str, object]:
+        """Nodes vote, lead and accept commands as freely as in the spec."""
+        return {
+            "pre_vote": False,
+            "check_quorum": False,
+            "heartbeat_ticks": 1,
+            "max_uncommitted_bytes": 1 << 28,
+        }
+
+    def follow(self, cluster: Cluster, random: Random) -> None:
+        """Cause the events that the steps stand for, as far as the nodes go along."""
+        driver = _Driver(cluster, self.nodes, random)
+        for cue in self.cues:
+            driver.take(cue)
+
+
+def stored_routes() -> dict[str, Route]:
+    """The routes that the explorer has found, by their names."""
+    routes = {}
+    for name, (nodes, cues) in json.loads(FILE.read_text(encoding="utf-8")).items():
+        routes[name] = Route(nodes, tuple(Cue(*cue) for cue in cues))
+    return routes
+
+
+class _Driver:
+    def __init__(self, cluster: Cluster, nodes: int, random: Random) -> None:
+        self.c = cluster
+        self._random = random
+        self._doubles = {n: [n] for n in range(1, nodes + 1)}
+        self._bystanders: list[int] = []
+        for n in [*cluster.hosts][nodes:]:
+            doubled = self._doubles[random.randint(1, nodes)]
+            random.choice([doubled, self._bystanders, self._bystanders]).append(n)
+
+    def take(self, cue: Cue) -> None:
+        """Cause the events of a step. Nodes take the other steps by themselves, such as commits."""
+        c, n = self.c, cue.node
+        match cue.action:
+            case "timeout":
+                c.stand(n)
+            case "restart":
+                reboot(c, n)
+            case "client_request":
+                propose_many(c, n, self._random.randint(1, 3))
+            case "append_entries" if c.role(n) == "leader":
+                c.tick(n)
+            case "handle_request_vote":
+                for voter in self._doubles[n] + self._bystanders:
+                    self._carry(RequestVote, cue.peer, voter, cue.term)
+            case "handle_vote_reply":
+                for voter in self._doubles[cue.peer] + self._bystanders:
+                    self._carry(VoteReply, voter, n, cue.term)
+            case "handle_append_entries":
+                for follower in self._doubles[n]:
+                    self._replicate(cue, follower)
+            case "handle_append_reply":
+                for follower in self._doubles[cue.peer]:
+                    self._carry(AppendReply, follower, n, cue.term)
+        c.work(n)
+
+    def _replicate(self, cue: Cue, follower: int) -> None:
+        """Leader and follower talk until the follower has entries of the step's last term."""
+        storage = self.c.hosts[follower].disk.storage
+        for _ in range(_PROBES):
+            self._carry(AppendEntries, cue.peer, follower, cue.term)
+            if cue.last_term in (0, storage.term(storage.last_index())):
+                return
+            self._carry(AppendReply, follower, cue.peer, cue.term)
+
+    def _carry(self, kind: type, sender: int, receiver: int, term: int) -> None:
+        """The waiting messages of a kind and a term arrive, and the receiver writes."""
+        position = 0
+        for message in list(self.c.links[sender, receiver]):
+            if type(message) is kind and message.term == term:
+                self.c.deliver(sender, receiver, position)
+            else:
+                position += 1
+        self.c.work(receiver)

@@ -1,0 +1,81 @@
+"""Lets the explorer find routes: `python -m conformance.raft.routes.search [PART_OF_A_NAME]`."""
+
+from __future__ import annotations
+
+import json
+import sys
+from collections.abc import Callable
+from functools import partial
+
+from conformance.raft.routes.follow import FILE, Cue, Route, stored_routes
+from conformance.raft.routes.goals import Goals
+from model_check.behaviour.trace import Trace
+from model_check.explore.check import check
+from model_check.explore.rule_removal import Experiment, experiments_for, run_experiment
+from spec.language import Protocol, Scope, Step
+from spec.raft import AppendEntries, AppendReply, Raft, RequestVote, VoteReply
+
+_GOALS = {
+    "leads_again_after_a_truncation": Scope(node=3, term=3, index=1, value=1),
+    "leads_again_after_a_commit": Scope(node=2, term=3, index=1, value=1),
+    "leads_again_after_a_restart": Scope(node=2, term=2, index=1, value=1),
+    "leads_while_another_commits": Scope(node=3, term=2, index=1, value=1),
+    "commits_an_earlier_term": Scope(node=2, term=2, index=2, value=1),
+}
+_PLAIN_ELECTIONS = ("one_candidate_per_term", "elections_are_won", "one_vote_for_a_candidate")
+
+
+def searches() -> dict[str, Callable[[], Trace | None]]:
+    """The search for each route, by its name."""
+    found: dict[str, Callable[[], Trace | None]] = {}
+    for experiment in experiments_for(Raft):
+        found[f"without: {experiment.rule}"] = partial(_counterexample, Raft, experiment)
+    for goal in _GOALS:
+        found[goal.replace("_", " ")] = partial(_way_to, goal)
+    return found
+
+
+def find(name: str) -> Route:
+    """Search for one route."""
+    trace = searches()[name]()
+    assert trace is not None, f"the scope is large enough for: {name}"
+    return Route(trace.origin.scope.sizes["node"], tuple(_cue(step) for step, _ in trace.steps))
+
+
+def _counterexample(spec: type[Protocol], experiment: Experiment) -> Trace | None:
+    return run_experiment(spec, experiment).result.trace
+
+
+def _way_to(goal: str) -> Trace | None:
+    spec = Goals(_GOALS[goal])
+    return check(spec, symmetry=True, properties=(goal,), constraints=_PLAIN_ELECTIONS).trace
+
+
+def _cue(step: Step) -> Cue:
+    arguments = dict(step.arguments)
+    cue = Cue(step.action, _number(arguments["n"]))
+    match arguments.get("m"):
+        case RequestVote(term=term, candidate=peer) | VoteReply(term=term, voter=peer) | AppendReply(term=term, follower=peer):
+            return cue._replace(peer=_number(peer), term=int(term))
+        case AppendEntries() as m:
+            last_term = max((entry.term for entry in m.entries.entries), default=0)
+            return cue._replace(peer=_number(m.leader), term=int(m.term), last_term=int(last_term))
+    return cue
+
+
+def _number(node: object) -> int:
+    return int(repr(node).removeprefix("n"))
+
+
+def main(part: str = "") -> None:
+    """Find the routes whose names contain a text, and store each at once."""
+    routes = dict(stored_routes())
+    for wanted in searches():
+        if part in wanted:
+            routes[wanted] = find(wanted)
+            lines = [f"{json.dumps(name)}: {json.dumps(routes[name])}" for name in searches() if name in routes]
+            FILE.write_text("{\n" + ",\n".join(lines) + "\n}\n", encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:2])
