@@ -9,7 +9,7 @@ from typing import Any, TypeAlias
 from conformance.judging.describe import describe_event
 from conformance.judging.search import StepSearch
 from conformance.judging.violation import NO_MESSAGE, NOT_SENT, Difference, RefinementViolation
-from impl.simulation import events
+from impl.host import events
 from model_check.behaviour.effects import place_of_change
 from model_check.behaviour.run import Run
 from spec.language import Step
@@ -51,7 +51,7 @@ class WrongEvent(Exception):
 class RefinementChecker(ABC):
     """Follows the events of an implementation with steps of its spec.
 
-    It is an observer (`impl.simulation.events`): call it with each event, right after the event.
+    It is an observer (`impl.host.events`): call it with each event, right after the event.
 
     Args:
         search: takes the steps.

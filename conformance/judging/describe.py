@@ -7,9 +7,10 @@ from collections.abc import Iterable, Sequence
 from dataclasses import fields
 from typing import Any
 
+from impl.host import events
 from impl.paxos import Ballot
 from impl.raft import Entries, Snapshot
-from impl.simulation import events, faults
+from impl.simulation import faults
 from impl.simulation.latency import SECOND
 from model_check.behaviour.wording import abridged, listed
 

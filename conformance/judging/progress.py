@@ -29,16 +29,15 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, fields, replace
 from functools import partial
 from random import Random
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from conformance.judging.describe import node_names
+from conformance.judging.driven import Cluster
 from conformance.judging.views import describe_node
+from impl.host import Host
 from impl.paxos import Phase
 from impl.paxos.quorums import majority
 from model_check.behaviour.wording import listed
-
-if TYPE_CHECKING:
-    from conformance.making.cluster import Cluster
 
 PATIENCE = 1_000
 """A client that waits for more ticks than this waits for ever. In a correct cluster, it waits for at most a fifth."""
@@ -421,7 +420,7 @@ def leadership(cluster: Cluster) -> tuple[Any, int] | None:
     return max(((node.current_term if hasattr(node, "current_term") else node.max_bal, n) for n, node in leaders), default=None)
 
 
-def _knows(host: Any) -> bool:
+def _knows(host: Host) -> bool:
     """Whether a node of Single-Decree Paxos knows the chosen value."""
     return host.node.chosen is not None
 

@@ -16,7 +16,7 @@ from typing import Any
 
 from conformance.judging.describe import node_names
 from impl import multi_paxos, raft
-from impl.simulation import events
+from impl.host import events
 from model_check.behaviour.wording import counted
 
 

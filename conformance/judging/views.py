@@ -6,12 +6,13 @@ from typing import Any
 
 from conformance.judging.describe import describe_ballot, node_names
 from impl import multi_paxos, raft
+from impl.host import Host, LogHost
+from impl.host.paxos_host import PaxosNode
 from impl.multi_paxos.leadership import Leadership
 from impl.paxos import Phase
-from impl.simulation.paxos_host import PaxosNode
 
 
-def describe_node(n: int, host: Any) -> list[str]:
+def describe_node(n: int, host: Host) -> list[str]:
     """The state of a node, and a line for each follower or vote that it waits for."""
     try:
         return _described(n, host)
@@ -19,13 +20,13 @@ def describe_node(n: int, host: Any) -> list[str]:
         return [f"n{n} is up; its state is not shown, because it has no `{error.name}`"]
 
 
-def _described(n: int, host: Any) -> list[str]:
+def _described(n: int, host: Host) -> list[str]:
     match host.node:
         case None:
             return [f"n{n} is down"]
-        case raft.Raft():
+        case raft.Raft() if isinstance(host, LogHost):
             return _raft(n, host.node, host.applied_index)
-        case multi_paxos.Node():
+        case multi_paxos.Node() if isinstance(host, LogHost):
             return _multi_paxos(n, host.node, host.applied_index)
         case PaxosNode():
             return _paxos(n, host.node)

@@ -9,6 +9,9 @@ Each seed gives several runs (`runs.py`), in a cluster of 1 to 7 nodes:
 - a run of `impl/simulation`, in virtual time and with faults.
 - for every third seed, runs of large actions such as whole elections, which the spec guides to
   rare states (`schedules.py`).
+- for Raft, runs along behaviours that the explorer has found (`raft/routes/`).
+
+In random runs of Raft, old messages of every kind arrive again much later (`echoes.py`).
 
 Each run has other settings, and some have other quorums (`quorums.py`). Limits that stand in the
 code, such as the most entries in one batch, become small in some (`limits.py`).

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import traceback
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import astuple
 from itertools import accumulate
 from random import Random
 from typing import Any, TypeAlias
@@ -15,8 +13,8 @@ from conformance.judging.checker import RefinementChecker
 from conformance.making.cluster import Cluster, Move
 from conformance.making.echoes import echo
 from conformance.making.limits import limits_of
-from impl.simulation import events
-from impl.simulation.host import Host
+from impl.host import events
+from impl.host.host import Host
 
 _RARE = 10
 """Events with a lower weight are more frequent in some runs than in others."""
@@ -127,7 +125,8 @@ class Chaos:
 class Recorder:
     """Records a run of the simulator as method calls of a Cluster, so that it can be shortened."""
 
-    def __init__(self, checker: RefinementChecker) -> None:
+    def __init__(self, checker: RefinementChecker, hosts: Collection[Host] = ()) -> None:
+        self._hosts = hosts
         self.checker = checker
         self._events: list[events.Event] = []
 
@@ -138,17 +137,20 @@ class Recorder:
 
     @contextmanager
     def noting_errors(self) -> Iterator[None]:
-        """Also record an event in which a node raises an error. No observer hears of it, but the traceback has the call of the host."""
+        """Also record the event in which a node raises the error that ends the run."""
+        failed: dict[Exception, events.Event] = {}
+
+        def note(event: events.Event, error: Exception) -> None:
+            failed.clear()
+            failed[error] = event
+
+        for host in self._hosts:
+            host.on_failure = note
         try:
             yield
         except Exception as error:
-            for frame, _ in traceback.walk_tb(error.__traceback__):
-                code = frame.f_code
-                kind = getattr(events, code.co_name.replace("receive", "deliver").title().replace("_", ""), None)  # begin_write causes BeginWrite
-                if isinstance(host := frame.f_locals.get("self"), Host) and kind is not None:
-                    arguments = [[]] if code.co_name.endswith("_write") else [frame.f_locals[name] for name in code.co_varnames[1 : code.co_argcount]]
-                    self._events.append(kind(host.id, *arguments))
-                    break
+            if error in failed:
+                self._events.append(failed[error])
             raise
 
     def moves(self) -> list[Move]:
@@ -180,6 +182,7 @@ def _call(event: events.Event) -> Move:
         case events.Compact():
             return ("compact", event.host)
         case events.ReportSnapshot():
-            return ("report", *astuple(event))
+            return ("report", event.host, event.follower, event.delivered)
         case _:
-            return (type(event).__name__.lower(), *astuple(event))
+            arguments = [getattr(event, name) for name in event.__match_args__]
+            return (type(event).__name__.lower(), *arguments)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, field, replace
 from random import Random
@@ -12,10 +12,9 @@ from unittest.mock import patch
 from conformance.judging.describe import comment_on_event, describe_event, describe_message
 from conformance.judging.progress import PATIENCE, Stuck, World, demand_progress, draw_world
 from conformance.making.limits import limits_restored, set_limit
-from conformance.making.situations import talk
+from impl.host import events
+from impl.host.host import CommandLog, Host, LogHost
 from impl.simulation import cluster as simulation
-from impl.simulation import events
-from impl.simulation.host import CommandLog
 from model_check.behaviour.trace import Trace
 
 Move: TypeAlias = tuple[Any, ...]
@@ -52,8 +51,10 @@ class Cluster:
     hurried: ClassVar[bool] = False
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
-        self.hosts: Mapping[int, Any] = self._make_hosts(nodes, seed, settings)
+        self.hosts: Mapping[int, Host] = self._make_hosts(nodes, seed, settings)
         self.checker: Any = _ignore if self.hurried else self.checker_class(self.hosts)
+        for host in self.hosts.values():
+            host.observer = self._observe
         self._seed, self._settings = seed, settings
         self.links: dict[tuple[int, int], list[Any]] = {(a, b): [] for a in self.hosts for b in self.hosts}
         self.moves: list[Move] = []
@@ -73,7 +74,7 @@ class Cluster:
         self.patience = PATIENCE // 5 if self.hurried else PATIENCE
         """A cluster is stuck if a client of `recover` waits for more ticks than this."""
 
-    def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Any]:
+    def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
         return simulation.Cluster(self.protocol, nodes, settings).hosts(seed, CommandLog)
 
     def play(self) -> Play:
@@ -97,12 +98,28 @@ class Cluster:
 
     # --- Events at a node
 
+    def _handle(self, event: events.Event) -> None:
+        """Make an event happen at its host, which tells the checker."""
+        if sent := self.hosts[event.host].handle(event):
+            self._send(sent)
+
+    def _observe(self, event: events.Event) -> None:
+        self.checker(event)
+
+    def _accepts(self, request: events.Event) -> bool:
+        """The same for an event that a node may refuse."""
+        try:
+            self._handle(request)
+        except self.refusals as refusal:
+            self.refusal = refusal
+            return False
+        return True
+
     def tick(self, n: int) -> None:
         """The node's clock ticks."""
         if self.hosts[n].node is not None:
             self._note("tick", n)
-            self.hosts[n].tick()
-            self.checker(events.Tick(n))
+            self._handle(events.Tick(n))
 
     def propose(self, n: int, command: bytes | None = None) -> bool:
         """A client's command arrives; by default a new one. Returns whether the node accepts it."""
@@ -110,17 +127,14 @@ class Cluster:
 
     def propose_batch(self, n: int, count: int = 3) -> int | None:
         """Several new commands arrive together at a node of a replicated log. Returns the index that a leader gives the last one."""
-        if self.hosts[n].node is None:
+        host = self.hosts[n]
+        assert isinstance(host, LogHost), "only a replicated log takes batches"
+        if host.node is None:
             return None
         self._note("propose_batch", n, count)
         commands = [b"command %d" % (self.requests + number) for number in range(1, count + 1)]
         self.requests += count
-        try:
-            index: int | None = self.hosts[n].node.propose_batch(commands)
-        except self.refusals:
-            return None
-        self.checker(events.ProposeBatch(n, commands))
-        return index
+        return host.proposed_index if self._accepts(events.ProposeBatch(n, commands)) else None
 
     def read(self, n: int, context: bytes | None = None) -> bool:
         """A client's read arrives. Returns whether the node accepts it."""
@@ -133,48 +147,34 @@ class Cluster:
         self._note(name, n, *([] if content is None else [content]))
         self.requests += 1
         content = default % self.requests if content is None else content
-        try:
-            getattr(host, name)(content)
-        except self.refusals as refusal:
-            self.refusal = refusal
-            return False
-        self.checker(event(n, content))
-        return True
+        return self._accepts(event(n, content))
 
     def begin(self, n: int) -> None:
         """The node hands out a Ready and starts to write it to disk."""
         if self.hosts[n].has_work() and n not in self.writing:
             self._note("begin", n)
-            self._begun(n, self.hosts[n].begin_write())
-
-    def _begun(self, n: int, sent: list[Any]) -> None:
-        self.writing.add(n)
-        self.checker(events.BeginWrite(n, sent))
-        self._send(sent)
+            self.writing.add(n)
+            self._handle(events.BeginWrite(n))
 
     def finish(self, n: int) -> None:
         """The disk write has finished."""
         if n in self.writing:
             self._note("finish", n)
             self.writing.remove(n)
-            sent = self.hosts[n].finish_write()
-            self.checker(events.FinishWrite(n, sent))
-            self._send(sent)
+            self._handle(events.FinishWrite(n))
 
     def crash(self, n: int, surviving: int = 0) -> None:
         """The node crashes. Of an unfinished disk write, the given number of parts survives."""
         if self.hosts[n].node is not None:
             self._note("crash", n, surviving)
             self.writing.discard(n)
-            self.hosts[n].crash(surviving)
-            self.checker(events.Crash(n, surviving))
+            self._handle(events.Crash(n, surviving))
 
     def restart(self, n: int) -> None:
         """The node restarts from its disk."""
         if self.hosts[n].node is None:
             self._note("restart", n)
-            self.hosts[n].restart()
-            self.checker(events.Restart(n))
+            self._handle(events.Restart(n))
 
     # --- The network
 
@@ -187,16 +187,14 @@ class Cluster:
         message = waiting.pop(position)
         if again:
             waiting.append(message)
-        self.hosts[receiver].receive(message)
-        self.checker(events.Deliver(receiver, message))
+        self._handle(events.Deliver(receiver, message))
 
     def redeliver(self, sender: int, receiver: int, number: int) -> None:
         """A copy of an old message arrives. `number` counts all messages of the link, from 0 on."""
         history = self.history[sender, receiver]
         if number < len(history) and self.hosts[receiver].node is not None:
             self._note("redeliver", sender, receiver, number)
-            self.hosts[receiver].receive(history[number])
-            self.checker(events.Deliver(receiver, history[number]))
+            self._handle(events.Deliver(receiver, history[number]))
 
     def lose(self, sender: int, receiver: int, position: int = 0) -> None:
         """A message is lost."""
@@ -241,7 +239,22 @@ class Cluster:
 
     def calm(self, rounds: int = 1) -> None:
         """Nothing fails for some rounds. In each, every node writes and every message arrives."""
-        talk(self, list(self.hosts), rounds)
+        self.talk(list(self.hosts), rounds)
+
+    def talk(self, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()) -> None:
+        """The nodes of a group write and hear each other. Messages to and from other nodes wait on their links, and so do some kinds of messages."""
+        for _ in range(rounds):
+            for n in group:
+                self.work(n)
+            for sender in group:
+                for receiver in group:
+                    position = 0
+                    for message in list(self.links[sender, receiver]):
+                        if type(message) in waiting:
+                            position += 1
+                        else:
+                            self.deliver(sender, receiver, position)
+                            self.arrived(message, True)
 
     def recover(self, world: World | None = None) -> bool:
         """The faults of the run end, except those of a world, which the cluster's seed draws by default.
@@ -370,7 +383,13 @@ class Play:
             effect.event, effect.number = event, effect.number + 1
             checker(event)
 
+        def attempted(event: events.Event, error: Exception) -> None:
+            if not isinstance(error, cluster.refusals):
+                effect.attempted = event
+
         cluster.checker = observe
+        for host in cluster.hosts.values():
+            host.on_failure = attempted
         number = 0
         for move in self.moves:
             name, *arguments = move
@@ -399,6 +418,7 @@ class Effect:
         event: The event, as far as it got before a failure.
         message: What is delivered or lost.
         roles: The nodes whose role changes.
+        attempted: The event, if the node raised an error in it.
     """
 
     move: Move
@@ -406,6 +426,7 @@ class Effect:
     event: events.Event | None = None
     message: Any = None
     roles: list[str] = field(default_factory=list)
+    attempted: events.Event | None = None
 
     def comment(self) -> str:
         """What the call itself does not show."""
@@ -425,22 +446,8 @@ class Effect:
             return f"the faults end, and clients send requests{f'; {self.move[1]}' if str(self.move[1]) else ''}"
         if self.move[0] == "lose":
             return f"{describe_message(self.message, short=True)} to n{self.move[2]} is lost"
-        happened = self.event or self._attempted()
+        happened = self.event or self.attempted
         return "; ".join([as_call(self.move) if happened is None else describe_event(happened, short=True), *self.roles])
-
-    def _attempted(self) -> events.Event | None:
-        """The event that failed, as far as the call shows it."""
-        match self.move:
-            case ("deliver" | "redeliver", _, receiver, *_):
-                return events.Deliver(receiver, self.message)
-            case ("begin", node):
-                return events.BeginWrite(node, [])
-            case ("finish", node):
-                return events.FinishWrite(node, [])
-            case ("tick", node):
-                return events.Tick(node)
-            case _:
-                return None
 
 
 def _ignore(event: events.Event) -> None:

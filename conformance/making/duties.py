@@ -16,9 +16,10 @@ from unittest.mock import patch
 
 from conformance.judging.progress import Stuck, World, leadership
 from conformance.judging.violation import BrokenDuty
-from conformance.making.cluster import hurried
+from conformance.making.cluster import Cluster, hurried
 from conformance.making.runs import with_settings
 from conformance.making.situations import elect_among, pass_time, rest, round_trip, settle, talk
+from impl.host import LogHost
 from impl.simulation import cluster as simulation
 from model_check.behaviour.wording import listed
 from model_check.traces.reasons import Reason
@@ -27,13 +28,13 @@ LONG = 60
 """Ticks: three of the longest election timeouts, with the default settings."""
 
 
-def demand(c: Any, holds: object, otherwise: str, rule: str) -> None:
+def demand(c: Cluster, holds: object, otherwise: str, rule: str) -> None:
     """Raise BrokenDuty unless a duty is done. `otherwise` says what is wrong."""
     if not holds:
         raise BrokenDuty(c.checker.events, "the run ends", reason=Reason(otherwise, rule))
 
 
-def settled(c: Any) -> Sequence[int]:
+def settled(c: Cluster) -> Sequence[int]:
     """Let the cluster elect a leader and come to rest. Returns the nodes, the leader first."""
     settle(c)
     leader = elect_among(c, rest(c))
@@ -43,7 +44,7 @@ def settled(c: Any) -> Sequence[int]:
 
 
 @with_settings()
-def leader_stays(c: Any) -> None:
+def leader_stays(c: Cluster) -> None:
     """A bare majority is up. It is idle at first, then busy."""
     leader, follower, other = settled(c)
     before = leadership(c)
@@ -56,10 +57,11 @@ def leader_stays(c: Any) -> None:
 
 
 @with_settings()
-def batches_keep_their_order(c: Any) -> None:
+def batches_keep_their_order(c: Cluster) -> None:
     """Two batches arrive at the leader before its next Ready. Then one arrives at a follower."""
     leader, follower, _ = settled(c)
     host = c.hosts[leader]
+    assert isinstance(host, LogHost), "these are duties of replicated logs"
     start, known, first = host.applied_index, len(host.machine.commands), c.requests + 1
     found, wanted = [c.propose_batch(leader, 3), c.propose_batch(leader, 3)], [start + 3, start + 6]
     demand(c, found == wanted, f"n{leader} returned the indices {found} for batches that end at {wanted}", "A leader returns the index of the last command.")
@@ -70,7 +72,7 @@ def batches_keep_their_order(c: Any) -> None:
 
 
 @with_settings(max_batch_bytes=20)
-def messages_are_limited(c: Any) -> None:
+def messages_are_limited(c: Cluster) -> None:
     """More commands arrive than fit into a message."""
     leader, follower, _ = settled(c)
     c.propose_batch(leader, 6)
@@ -80,7 +82,7 @@ def messages_are_limited(c: Any) -> None:
 
 
 @with_settings(max_batch_bytes=1)
-def no_work_is_hidden(c: Any) -> None:
+def no_work_is_hidden(c: Cluster) -> None:
     """Clients write and read at each node. A node that reports no work must hold back no result."""
     for asked, request in product(settled(c), (c.propose_batch, c.read)):
         request(asked)
@@ -95,7 +97,7 @@ def no_work_is_hidden(c: Any) -> None:
 
 
 @with_settings()
-def read_outlives_a_former_leader(c: Any) -> None:
+def read_outlives_a_former_leader(c: Cluster) -> None:
     """A leader is replaced while it alone holds a command. A follower's read reaches it first, and then it crashes. No client asks again."""
     former, *others = settled(c)
     c.propose(former)
@@ -112,7 +114,7 @@ def read_outlives_a_former_leader(c: Any) -> None:
 
 
 @with_settings()
-def any_ids(c: Any) -> None:
+def any_ids(c: Cluster) -> None:
     """The nodes of a second cluster have the ids 70, the lowest legal one, and 9. Each is the first candidate once."""
     ids = (70, 1 if c.protocol == "raft" else 0, 9)
     for first in ids:
@@ -130,7 +132,7 @@ def commands_in(message: Any) -> Sequence[bytes]:
     return getattr(getattr(message, "entries", message), "commands", ())
 
 
-def demand_backpressure(c: Any, setting: str) -> int:
+def demand_backpressure(c: Cluster, setting: str) -> int:
     """The leader hears from nobody. A setting leaves room for four commands. Returns the leader."""
     leader, *_ = settled(c)
     accepted = 0

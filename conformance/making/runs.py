@@ -19,8 +19,8 @@ from conformance.making.outcome import Failure, Outcome
 from conformance.making.quorums import draw_quorums
 from conformance.making.schedules import Guide, Player, Route
 from conformance.making.situations import settle
+from impl.host.events import Event
 from impl.simulation.cluster import Cluster as SimulatedCluster
-from impl.simulation.events import Event
 from impl.simulation.nemesis import draw_faults
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import Workload
@@ -214,7 +214,7 @@ class Runs:
             recorder(event)
 
         simulation = Simulation(cluster, self.workload, draw_faults(seed, cluster.ids, SIMULATED_TIME), seed=seed, observer=observe)
-        recorder = Recorder(self.cluster.checker_class(simulation.hosts))
+        recorder = Recorder(self.cluster.checker_class(simulation.hosts), simulation.hosts.values())
         simulation.strict = True
 
         def go() -> None:

@@ -70,7 +70,7 @@ class Route(Protocol):
 class Player:
     """Turns actions into the events of a cluster."""
 
-    def __init__(self, cluster: Any) -> None:
+    def __init__(self, cluster: Cluster) -> None:
         self.c = cluster
         self._stalled = 0
         """The node whose disk finishes no write."""
@@ -146,10 +146,10 @@ class Player:
         self._stalled = 0 if self._stalled else n
 
     def _compact(self, n: int, _: Sequence[int]) -> None:
-        self.c.compact(n)
+        self.c.call([("compact", n)])
 
     def _transfer(self, n: int, group: Sequence[int]) -> None:
-        self.c.transfer(n, group[-1])
+        self.c.call([("transfer", n, group[-1])])
 
 
 class Guide:

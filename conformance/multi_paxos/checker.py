@@ -25,9 +25,9 @@ from conformance.judging.violation import sent_before_written
 from conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
 from conformance.paxos.acceptors import PaxosChecker
 from conformance.paxos.translation import Translation
+from impl.host import events
 from impl.multi_paxos import Commands, messages
 from impl.multi_paxos import Run as RunOfSlots
-from impl.simulation import events
 from model_check.behaviour.run import Run
 from model_check.behaviour.wording import counted
 from spec.consensus import Value

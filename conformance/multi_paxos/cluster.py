@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from random import Random
 from typing import Any, ClassVar
 
 from conformance.making import cluster
 from conformance.multi_paxos.checker import Checker
-from impl.multi_paxos import Node, ProposalRefused
-from impl.simulation import events
+from impl.host import events
+from impl.multi_paxos import ProposalRefused
 
 
 class Cluster(cluster.Cluster):
@@ -26,5 +25,4 @@ class Cluster(cluster.Cluster):
         host = self.hosts[n]
         if host.node is None:
             self._note("resume", n)
-            host.node = Node(host.config, Random(f"node {n} resumes").randrange, host.disk.storage, host.applied_index)
-            self.checker(events.Restart(n))
+            self._handle(events.Resume(n))

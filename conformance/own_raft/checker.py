@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from conformance.judging.describe import describe_event
 from conformance.judging.violation import RefinementViolation
 from conformance.own_raft.host import Host
-from impl.simulation import events
+from impl.host import events
 from model_check.traces.ionian.checker import TraceChecker
 from model_check.traces.ionian.lines import Line, Message, Shown, ShownEntry
 from model_check.traces.ionian.reasons import APPENDS

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 from random import Random
 from typing import Any, ClassVar
 
@@ -11,7 +10,7 @@ from conformance.judging.describe import node_names
 from conformance.judging.progress import Stuck, World
 from conformance.making import cluster
 from conformance.own_raft.checker import Checker
-from conformance.own_raft.host import Host
+from conformance.own_raft.host import ConnectionChanged, Host
 from conformance.own_raft.loading import load
 from conformance.own_raft.node import ConnectedNode
 from model_check.traces.ionian.lines import Header
@@ -26,18 +25,6 @@ _BUSY, _FULL = 40, 300
 """A link with so many messages loses repetitions; then it loses all, or its connection breaks. Otherwise nodes that answer each reply could flood a run."""
 _MOST_EVENTS = 30_000
 """After so many events, it stays undecided whether the cluster is stuck."""
-
-
-@dataclass(slots=True)
-class ConnectionChanged:
-    """A node has learned that its connection to another one is up, or broken."""
-
-    host: int
-    peer: int
-    up: bool
-
-    def __str__(self) -> str:
-        return f"n{self.host} is {'connected to' if self.up else 'disconnected from'} n{self.peer}"
 
 
 class Cluster(cluster.Cluster):
@@ -168,8 +155,7 @@ class Cluster(cluster.Cluster):
         self.links[peer, n].clear()
         for end, other in ((n, peer), (peer, n)):
             if self.hosts[end].node is not None:
-                self.hosts[end].connect(other, up)
-                self.checker(ConnectionChanged(end, other, up))
+                self._handle(ConnectionChanged(end, other, up))
                 self._leave(end)
 
     def _leave(self, n: int) -> None:

@@ -5,11 +5,12 @@ from __future__ import annotations
 import pickle
 import random
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import make_dataclass
+from dataclasses import dataclass, make_dataclass
 from types import SimpleNamespace
 from typing import Any, Final
 
-from conformance.own_raft.node import ATTRIBUTES, METHODS, Disk, MakeNode
+from conformance.own_raft.node import ATTRIBUTES, METHODS, Disk, MakeNode, Node
+from impl.host import events, host
 from impl.raft import Entries
 from model_check.behaviour.input_lines import BadLine
 from model_check.traces.ionian.lines import MESSAGES, Decoder, Header, Message, Shown, ShownEntry
@@ -39,7 +40,33 @@ _KINDS: Final[dict[str, type[Any]]] = {
 }
 
 
-class Host:
+@dataclass(slots=True)
+class ConnectionChanged(events.Event):
+    """A node has learned that its connection to another one is up, or broken."""
+
+    peer: int
+    up: bool
+
+    def __str__(self) -> str:
+        return f"n{self.host} is {'connected to' if self.up else 'disconnected from'} n{self.peer}"
+
+
+class _Outside:
+    """What runs read of a user's node, by the names that Ionian's nodes have."""
+
+    def __init__(self, own: Node) -> None:
+        self._own = own
+
+    @property
+    def role(self) -> SimpleNamespace:
+        return SimpleNamespace(value=self._own.role)
+
+    @property
+    def current_term(self) -> int:
+        return self._own.term
+
+
+class Host(host.Host):
     """A node and its disk, with the methods that runs of all implementations use.
 
     Attributes:
@@ -49,30 +76,38 @@ class Host:
     """
 
     own: Any
+    disk: Any  # the node writes to it by itself, so it has no queue
 
     def __init__(self, make_node: MakeNode, header: Header, position: int, seed: int) -> None:
         self._seed, self._calls = seed, 0
         self.header, self.position, self.name = header, position, str(header.nodes[position])
-        self._make_node, self._decoder = make_node, Decoder(header)
+        self._make_own, self._decoder = make_node, Decoder(header)
         self.disk = Disk()
-        self.restart()
+        super().__init__(SimpleNamespace(id=position + 1), random.randrange, host.CommandLog, self.disk)
 
     # --- Events
 
-    def restart(self) -> None:
+    def _handle_other(self, event: events.Event) -> None:
+        if type(event) is ConnectionChanged:
+            self.connect(event.peer, event.up)
+        else:
+            super()._handle_other(event)
+
+    def _make_node(self) -> _Outside:
         """Make the node from its disk."""
         self.sent: list[Sent] = []
         self._seed_random()
-        self.own = self._make_node(self.name, list(map(str, self.header.nodes)), self.disk)
+        self.own = self._make_own(self.name, list(map(str, self.header.nodes)), self.disk)
         if self.own is None:
-            raise IonianError(f"{getattr(self._make_node, '__name__', 'the function')} must return a node; it returned None")
+            raise IonianError(f"{getattr(self._make_own, '__name__', 'the function')} must return a node; it returned None")
         for name in (*METHODS, *ATTRIBUTES):
             if not hasattr(self.own, name):
                 raise self._lacks(name)
+        return _Outside(self.own)
 
-    def crash(self, _: int = 0) -> None:
+    def crash(self, surviving: int = 0) -> None:
         """Lose everything except the disk."""
-        self.own, self.sent = None, []
+        self.own, self.node, self.sent = None, None, []
 
     def tick(self) -> None:
         """A unit of time passes."""
@@ -97,12 +132,13 @@ class Host:
         """False: each event ends with its disk write."""
         return False
 
-    # --- The state of the node
+    def begin_write(self) -> list[Sent]:
+        """Nothing is left to write."""
+        return []
 
-    @property
-    def node(self) -> Any:
-        """What runs show of the node; None while it is down."""
-        return None if self.own is None else SimpleNamespace(role=SimpleNamespace(value=self.own.role), current_term=self.own.term)
+    finish_write = begin_write
+
+    # --- The state of the node
 
     @property
     def committed(self) -> list[bytes]:

@@ -33,7 +33,7 @@ from conformance.judging.checker import Cells, RefinementChecker, Sent, Unreadab
 from conformance.judging.search import StepSearch
 from conformance.judging.violation import NO_MESSAGE, NOT_SENT, Difference, sent_before_written, wrong_message
 from conformance.paxos.translation import Translation
-from impl.simulation import events
+from impl.host import events
 from model_check.behaviour.run import Run
 from model_check.traces.reasons import Reason
 from spec.language import Step as TakenStep

@@ -13,7 +13,7 @@ from conformance.judging.checker import HUGE, WrongEvent
 from conformance.paxos.acceptors import PaxosChecker
 from conformance.paxos.mapping import CheckedNode, stored, translate
 from conformance.paxos.translation import Translation
-from impl.simulation import events
+from impl.host import events
 from model_check.behaviour.run import Run
 from model_check.behaviour.wording import listed
 from spec.language import Scope

@@ -13,9 +13,9 @@ from typing import Any, Protocol, TypeAlias
 
 from conformance.judging.checker import Cells
 from conformance.paxos.translation import Translation
+from impl.host.paxos_host import PaxosNode, PaxosStorage
 from impl.paxos import messages
 from impl.simulation.disk import Disk
-from impl.simulation.paxos_host import PaxosNode, PaxosStorage
 from spec.paxos import Accept, Accepted, Prepare, Promise
 
 SpecMessage: TypeAlias = Prepare | Promise | Accept | Accepted

@@ -62,8 +62,8 @@ class Beliefs:
     def receive(self, m: messages.Message) -> None:
         """Follow a message that arrives."""
         if type(m) is messages.AppendEntries or type(m) is messages.InstallSnapshot:
-            if m.read_round > self._asked[m.term, m.receiver]:
-                self._asked[m.term, m.receiver] = m.read_round
+            key = m.term, m.receiver
+            self._asked[key] = max(self._asked[key], m.read_round)
         elif type(m) is messages.AppendReply:
             key = m.term, m.sender
             if m.read_round > self._confirmed[key]:

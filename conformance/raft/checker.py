@@ -19,9 +19,9 @@ from conformance.raft.reasons import Append, explain_differences
 from conformance.raft.steps import HANDLERS, NodeEvent, RaftSearch
 from conformance.raft.timers import ElectionTimer
 from conformance.raft.translation import Translation
+from impl.host import events
+from impl.host.raft_host import RaftHost
 from impl.raft import Entries, Raft, Ready, messages
-from impl.simulation import events
-from impl.simulation.raft_host import RaftHost
 from model_check.behaviour.refusal import false_helpers
 from model_check.behaviour.run import Run
 from model_check.traces.raft_rules import CANDIDATE_YIELDS

@@ -8,13 +8,14 @@ from unittest.mock import patch
 
 from conformance.making import cluster
 from conformance.raft.checker import Checker
+from impl.host import RaftHost, events
 from impl.raft import MemoryStorage, ProposalRefused, messages
-from impl.simulation import events
 
 
 class Cluster(cluster.Cluster):
     """Its events, with reads, snapshots and transfers of leadership."""
 
+    hosts: Mapping[int, RaftHost]
     protocol = "raft"
     checker_class = Checker
     refusals = (ProposalRefused,)
@@ -31,17 +32,21 @@ class Cluster(cluster.Cluster):
         host = self.hosts[n]
         if host.has_work() and n not in self.writing:
             self._note("begin_without_snapshot", n)
-            with patch.object(MemoryStorage, "snapshot", lambda _: None):
-                sent = host.begin_write()
-            self._begun(n, sent)
+            self.writing.add(n)
+            event = events.BeginWrite(n)
+            host.observer = None  # the checker must see the true storage
+            try:
+                with patch.object(MemoryStorage, "snapshot", lambda _: None):
+                    self._handle(event)
+            finally:
+                host.observer = self._observe
+            self._observe(event)
 
     def transfer(self, n: int, target: int) -> None:
         """A leader begins to hand over."""
-        host = self.hosts[n]
         if self.role(n) == "leader" and target != n:
             self._note("transfer", n, target)
-            host.transfer(target)
-            self.checker(events.Transfer(n, target))
+            self._handle(events.Transfer(n, target))
 
     def hand_over(self, n: int) -> None:
         """A leader begins to hand over to the next host."""
@@ -52,8 +57,7 @@ class Cluster(cluster.Cluster):
         host = self.hosts[n]
         if host.can_compact():
             self._note("compact", n)
-            host.compact(host.applied_index)
-            self.checker(events.Compact(n, host.applied_index))
+            self._handle(events.Compact(n, host.applied_index))
 
     def report(self, n: int, follower: int, delivered: bool = True) -> None:
         """The host is told how the transfer of a snapshot ended."""
@@ -61,8 +65,7 @@ class Cluster(cluster.Cluster):
         if host.node is not None:
             self._note("report", n, follower, delivered)
             self._unreported.discard((n, follower))
-            host.report_snapshot(follower, delivered)
-            self.checker(events.ReportSnapshot(n, follower, delivered))
+            self._handle(events.ReportSnapshot(n, follower, delivered))
 
     def report_losses(self) -> None:
         """Hosts hear of the snapshots that were lost, and of which they have not heard yet (duty 8)."""

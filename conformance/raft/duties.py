@@ -18,12 +18,17 @@ from spec.raft import Node
 MATCH_IS_HIGHEST = "A leader's matchIndex is the highest entry known to be on the follower, and never falls (Raft, Figure 2)."
 
 
+def _commit_index(c: Cluster) -> int:
+    node = c.hosts[1].node
+    return 0 if node is None else node.commit_index
+
+
 def demand_commit(c: Cluster, rule: str) -> None:
     """Node 1, the leader, must commit what a majority has acknowledged, at the latest after its next tick."""
     c.tick(1)
     talk(c, [1])
     held = [c.hosts[1].disk.storage.last_index(), *(c.checker.run.peek("match_index", Node(0), Node(n - 1)) for n in rest(c, 1))]
-    index, found = sorted(held)[len(held) // 2], c.hosts[1].node.commit_index
+    index, found = sorted(held)[len(held) // 2], _commit_index(c)
     demand(c, found >= index, f"n1 has commit_index {found}, but a majority has acknowledged the entries up to {index}", rule)
 
 
@@ -67,7 +72,7 @@ def own_copy_is_not_written(c: Cluster) -> None:
     c.work(2)
     c.deliver(2, 1)
     rule = NAMED["leader counts what it has written"]
-    found, written = c.hosts[1].node.commit_index, c.hosts[1].disk.storage.last_index()
+    found, written = _commit_index(c), c.hosts[1].disk.storage.last_index()
     demand(c, found <= written, f"n1 has commit_index {found}, but a majority has on its disks only the entries up to {written}", rule)
     demand_commit(c, "A leader's own copy counts as soon as its write ends (dissertation, section 10.2.1).")
 

@@ -13,8 +13,8 @@ from typing import Any, NamedTuple, Protocol
 
 from conformance.judging.checker import Unreadable
 from conformance.raft.translation import Translation
+from impl.host.raft_host import RaftHost
 from impl.raft import Entries, Role
-from impl.simulation.raft_host import RaftHost
 from spec import raft as spec
 from spec.replicated_log import Entry, Index, Term
 

@@ -9,8 +9,8 @@ from typing import Any
 from conformance.judging.violation import Difference, wrong_message
 from conformance.raft.mapping import View
 from conformance.raft.steps import NodeEvent
+from impl.host.events import Deliver, Event
 from impl.raft import messages
-from impl.simulation.events import Deliver, Event
 from model_check.behaviour.run import Run
 from model_check.traces import raft_rules
 from model_check.traces.raft_rules import NAMED

@@ -14,8 +14,8 @@ from conformance.judging.search import StepSearch
 from conformance.raft.beliefs import Belief
 from conformance.raft.mapping import NodeState, View, snapshot_index
 from conformance.raft.translation import SpecMessage, Translation
+from impl.host.events import Deliver, Event
 from impl.raft import Entries, messages
-from impl.simulation.events import Deliver, Event
 from model_check.behaviour.run import Run
 from model_check.traces.ionian.late_messages import is_part_of
 from model_check.traces.ionian.roles import steps_to_role

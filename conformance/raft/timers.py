@@ -16,8 +16,8 @@ If the node shows `election_elapsed`, a wrong restart is found at once.
 from __future__ import annotations
 
 from conformance.judging.checker import WrongEvent
+from impl.host import events
 from impl.raft import Raft, Ready, Role, messages
-from impl.simulation import events
 from model_check.behaviour.wording import counted
 
 MUST = "An election timer restarts when the node answers its leader, grants a vote, or stands for election (Raft, Figure 2)."
