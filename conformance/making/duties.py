@@ -84,8 +84,8 @@ def messages_are_limited(c: Cluster) -> None:
 @with_settings(max_batch_bytes=1)
 def no_work_is_hidden(c: Cluster) -> None:
     """Clients write and read at each node. A node that reports no work must hold back no result."""
-    for asked, request in product(settled(c), (c.propose_batch, c.read)):
-        request(asked)
+    for asked, request in product(settled(c), ("propose_batch", "read")):
+        c.call([(request, asked)])
         for _, (n, host) in product(range(8), c.hosts.items()):
             for sender in c.hosts:
                 c.deliver_all(sender, n)

@@ -52,6 +52,9 @@ REFACTORS = {
 }
 
 
+OPTIONAL = ("election_elapsed", "votes", "progress", "read_round")
+
+
 def assert_conforms(seeds):
     outcomes = [RUNS.scenario(scenario, nodes) for nodes, scenarios in RUNS.scenarios.items() for scenario in scenarios]
     outcomes += [RUNS.chaos(0, 3), *(RUNS.run(seed, MIX[seed]) for seed in seeds)]
@@ -79,11 +82,13 @@ def test_a_busy_follower_may_drop_entries():
 
 
 def test_the_runs_read_only_the_documented_variables(monkeypatch):
-    """So a refactor may rename all others."""
+    """So a refactor may rename all others. It may also rename those that show beliefs and timers."""
     read = set()
 
     def noted(node, name):
         if name in State.__slots__ and sys._getframe(1).f_globals["__name__"].startswith("conformance"):
+            if name in OPTIONAL:
+                raise AttributeError(name)
             read.add(name)
         return object.__getattribute__(node, name)
 

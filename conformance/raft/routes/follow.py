@@ -117,7 +117,7 @@ class _Driver:
         """The waiting messages of a kind and a term arrive, and the receiver writes."""
         position = 0
         for message in list(self.c.links[sender, receiver]):
-            if type(message) is kind and message.term == term:
+            if message.term == term and type(message) is kind:
                 self.c.deliver(sender, receiver, position)
             else:
                 position += 1
