@@ -54,6 +54,7 @@ class Chaos:
         """The nodes that are cut off from the others."""
         self._paces: dict[tuple[int, int], float] = {}
         self._until_new_paces = 0
+        self._roles: dict[int, str] = {}
         self.happened: Counter[str] = Counter()
         """How often each situation arose."""
 
@@ -66,7 +67,9 @@ class Chaos:
     def event(self) -> None:
         """Make one more event happen."""
         n = self.random.choice(self.ids)
-        if self.cluster.hosts[n].node is not None:
+        if self._has_new_role(n):
+            self._echo(n)
+        elif self.cluster.hosts[n].node is not None:
             self.random.choices(self._kinds, cum_weights=self._cumulative)[0](n)
         elif self.random.random() < self._recovery:
             self.cluster.restart(n)
@@ -101,6 +104,14 @@ class Chaos:
         else:
             c.deliver(*link, position, random.random() < self._duplication)
         c.arrived(message, not lost)
+
+    def _has_new_role(self, n: int) -> bool:
+        """Whether a node has just begun to count replies. Old ones are most dangerous then."""
+        if "echo" not in self.cluster.weights:
+            return False
+        before, role = self._roles.get(n), self.cluster.role(n)
+        self._roles[n] = role
+        return role not in (before, "follower", "")
 
     def _echo(self, n: int) -> None:
         echo(self.cluster, n, self.random)

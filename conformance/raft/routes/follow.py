@@ -105,11 +105,17 @@ class _Driver:
         c.work(n)
 
     def _replicate(self, cue: Cue, follower: int) -> None:
-        """Leader and follower talk until the follower has entries of the step's last term."""
+        """Leader and follower talk until the follower has all entries up to the step's last term."""
+        if not cue.last_term:
+            self._carry(AppendEntries, cue.peer, follower, cue.term)
+            return
+        leader = self.c.hosts[cue.peer].disk.storage
+        indices = range(1, leader.last_index() + 1)
+        last = sum(leader.term(index) <= cue.last_term for index in indices)
         storage = self.c.hosts[follower].disk.storage
         for _ in range(_PROBES):
             self._carry(AppendEntries, cue.peer, follower, cue.term)
-            if cue.last_term in (0, storage.term(storage.last_index())):
+            if storage.last_index() >= last and storage.term(last) == leader.term(last):
                 return
             self._carry(AppendReply, follower, cue.peer, cue.term)
 
