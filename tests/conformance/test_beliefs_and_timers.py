@@ -24,7 +24,7 @@ SENTENCES = (
 
 
 def first_failure():
-    return next(filter(None, (RUNS.chaos(seed, 3).failure for seed in range(20))))
+    return next(filter(None, (RUNS.chaos(seed, 5 if seed % 2 else 3).failure for seed in range(20))))
 
 
 def hide(monkeypatch, hidden):
