@@ -72,7 +72,7 @@ class Reference:
             return state
         if state not in self._reduced:
             messages = sum(len(state[name]) for name in self.reduction.receipts)
-            self.budget.spend(40 * messages)
+            self.budget.spend(25 * messages)
             self._reduced[state] = self.reduction.forget(state)
         return self._reduced[state]
 

@@ -90,6 +90,7 @@ class Layout:
     fixed_words: int = 0
 
     def __post_init__(self) -> None:
+        self._decoded: dict[tuple[Type, int], Any] = {}
         self._place()
 
     def _too_large(self, found: str) -> ScopeError:
@@ -267,7 +268,13 @@ class Layout:
                 return int(sort_key(value))
 
     def decode(self, type_: Type, code: int) -> Any:
-        """The CPython value of a code."""
+        """The CPython value of a code. States share most of their values, so each is made once."""
+        try:
+            return self._decoded[type_, code]
+        except KeyError:
+            return self._decoded.setdefault((type_, code), self._decode(type_, code))
+
+    def _decode(self, type_: Type, code: int) -> Any:
         match type_:
             case OptionType(of=of):
                 return None if code == 0 else self.decode(of, code - 1)

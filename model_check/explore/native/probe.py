@@ -64,7 +64,7 @@ class Probe:
                 self._states[key] = self.explorer.state_of(row)
             except IndexError:
                 raise AuditError("compiled code makes a value outside the scope") from None
-            self.budget.spend(8 * weight(self._states[key]))
+            self.budget.spend(5 * weight(self._states[key]))
         return self._states[key]
 
     def _expand(self, row: Words) -> None:

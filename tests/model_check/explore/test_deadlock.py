@@ -143,7 +143,8 @@ def test_partial_order_reduction_would_hide_a_deadlock(engine) -> None:
     """It always calls first. So it never sees the morning pass without a call."""
     assert check(Waits(), engine=engine).property == "deadlock"
     reduced = check(Waits(), engine=engine, eager=True)
-    assert (reduced.verdict, "deadlock" in reduced.properties) == ("holds", False)
+    assert (reduced.verdict, "deadlock" in reduced.properties) == ("inconclusive", False)
+    assert (reduced.trace, reduced.objection) == (None, "no property was checked")
     with pytest.raises(IonianError, match="--eager would hide deadlocks"):
         check(Waits(), engine=engine, eager=True, properties=("deadlock",))
 

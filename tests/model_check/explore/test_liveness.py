@@ -219,12 +219,13 @@ class Clock(Protocol):
 
 def test_a_run_that_only_the_scope_ends_is_no_counterexample() -> None:
     result = check(Clock(), engine="interpreter")
-    assert (result.verdict, result.endless_ends) == ("holds", 1)
+    assert (result.verdict, result.endless_ends) == ("inconclusive", 1)
+    assert (result.trace, result.unjudged.loop) == (None, 2)
     out = io.StringIO()
     print_result(console(out), result)
     text = " ".join(out.getvalue().split())
     assert "1 endless run not judged, because the scope ends it" in text
-    assert "HOLDS 3 properties, in every fair run" in text
+    assert f"INCONCLUSIVE {result.unjudged.violates} fails in the run above" in text
     stops = check(Clock(), engine="interpreter", properties=("it_gets_late",), unfair=("tick",))
     assert (stops.property, stops.trace.loop, len(stops.trace.steps)) == ("it_gets_late", 0, 0)
     assert instances(Clock(), *Clock.ir.of_kind("eventually"))[0].wrong_for_ever(stops.trace) == stops.trace.initial
@@ -246,9 +247,10 @@ class Alarm(Clock):
 
 def test_a_premise_that_is_never_true_is_named_in_the_verdict() -> None:
     with pytest.raises(AssertionError) as raised:
-        assert_holds(Alarm)
+        assert_holds(Alarm, properties=("it_rings",))
     assert "but first condition never true: it_rings (raise --hours)" in " ".join(str(raised.value).split())
-    assert assert_holds(Alarm, unreached=["it_rings"]).endless_ends == 1
+    assert_holds(Alarm, properties=("it_rings",), unreached=["it_rings"])
+    assert check(Alarm()).endless_ends == 1
 
 
 @pytest.mark.parametrize("engine", ["interpreter", "native"])
@@ -276,7 +278,9 @@ def test_unfair_is_not_ignored_in_silence() -> None:
 
 
 def test_reductions_do_not_go_with_it() -> None:
-    assert "a_value_is_chosen" not in check(SMALL, engine="interpreter", symmetry=True).properties
+    twice = check(SMALL, engine="interpreter", symmetry=True)
+    assert "a_value_is_chosen" in twice.properties
+    assert "liveness takes a second search" in twice.warnings[0]
     for options in ({"symmetry": True}, {"max_depth": 3}):
         with pytest.raises(IonianError, match="`a_value_is_chosen` is about endless behaviours, and --"):
             check(SMALL, engine="interpreter", properties=("a_value_is_chosen",), **options)

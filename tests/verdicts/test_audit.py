@@ -1,0 +1,168 @@
+"""The audit alone keeps a search from HOLDS: each test plants a mistake in an engine."""
+
+import importlib
+
+import pytest
+
+from ionian import Scope, check
+from model_check.explore.audit.sample import Sample
+from model_check.explore.native import ranges, refinement
+from model_check.explore.native.codegen import Program
+from model_check.explore.native.emitter import Writer
+from model_check.explore.native.expressions import Translator
+from model_check.explore.reduction import messages
+from model_check.explore.reduction.abstract_run import Possibilities, values
+from spec.paxos import Paxos
+
+PAXOS = "check paxos --ballots 2 --workers 1"
+
+
+@pytest.fixture(autouse=True)
+def own_cache(monkeypatch, tmp_path):
+    """What a broken engine has computed must not reach other tests."""
+    monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
+
+
+@pytest.fixture
+def caught(ionian):
+    def demand(command, status, finding):
+        found, text = ionian(command)
+        assert "the audit finds that" in text
+        assert finding in text
+        assert found == status
+
+    return demand
+
+
+@pytest.fixture
+def miscompile(monkeypatch):
+    def plant(old, new):
+        original = Program._text
+
+        def text(self):
+            source = original(self)
+            assert old in source
+            return source.replace(old, new)
+
+        monkeypatch.setattr(Program, "_text", text)
+        monkeypatch.setattr("model_check.explore.check._SECOND_OPINION", 0.0)
+
+    return plant
+
+
+def test_a_number_that_overflows(monkeypatch, caught):
+    monkeypatch.setattr(ranges, "_WORD", 2**200)
+    caught("check overflow.py", 1, "`capped` is false")
+
+
+def test_a_wrong_row_of_a_table(monkeypatch, caught):
+    monkeypatch.setattr("model_check.explore.native.expressions.beyond_scope", lambda *_: False)
+    table = Writer.table
+    # What lies behind a table is a matter of luck. Here, all bits are set.
+    monkeypatch.setattr(Writer, "table", lambda self, name, rows: table(self, name, [*rows, 15]))
+    caught("check beyond_table.py", 1, "takes `act` otherwise")
+
+
+def test_two_tables_with_one_name(monkeypatch, caught):
+    def table(self, name, rows):
+        self.tables[name] = rows
+        return name
+
+    monkeypatch.setattr(Writer, "table", table)
+    caught("refine same_record_name.py voting", 1, "`as_voting` is false for a step")
+
+
+def test_an_abstract_step_without_a_value(monkeypatch, ionian):
+    careless = refinement._ALLOWED.replace(" or counts[UNDEFINED] != 0", "")
+    assert careless != refinement._ALLOWED
+    monkeypatch.setattr(refinement, "_ALLOWED", careless)
+    status, text = ionian("refine abstract_undefined.py:Shop abstract_undefined.py:Stock")
+    assert (status, "sell() is undefined" in text) == (2, True)
+
+
+def test_a_mapping_that_allows_everything(monkeypatch, caught, changed):
+    monkeypatch.setattr(refinement, "_ALLOWED", "    return True")
+    path = changed("mapping_by_helper_true.py", {"t in self.done for t": "True for t"})
+    caught(f"refine {path}:Forwards {path}:InOrder", 1, "`in_order` is false for a step")
+
+
+def test_a_deadlock_that_passes_for_an_end_of_the_scope(monkeypatch, caught):
+    monkeypatch.setattr("model_check.explore.native.codegen.guard_follows_sum", lambda _: False)
+    caught("check guard_after_sum.py", 1, "is a deadlock")
+
+
+@pytest.mark.parametrize("engine", ["native", "interpreter"])
+def test_symmetry_that_does_not_hold(engine, monkeypatch, caught):
+    module = importlib.import_module("model_check.explore.check")
+    monkeypatch.setattr(module, "depends_on_names", lambda *_: None)
+    caught(f"check edge_symmetry.py --symmetry --engine {engine}", 1, "symmetry is unsound")
+
+
+@pytest.mark.parametrize("engine", ["native", "interpreter"])
+def test_a_local_name_after_skipped_stores(engine, monkeypatch, caught, changed):
+    let = Possibilities._let
+
+    def stale(self, s, rest, world):
+        return let(self, s, rest, world) if self.value(s.value, world) else []
+
+    monkeypatch.setattr(Possibilities, "_let", stale)
+    path = changed("eager_stale_cell.py")
+    caught(f"check {path} --eager --engine {engine}", 1, "drops a message that matters to `reset`")
+
+
+def test_a_large_sort_that_seems_empty(monkeypatch, caught, changed):
+    neighbour = Possibilities._Neighbour
+
+    def lost(self, e, world):
+        return neighbour(self, e, world) if values(self.protocol, e.type) else []
+
+    monkeypatch.setattr(Possibilities, "_Neighbour", lost)
+    caught(f"check {changed('eager_large_sort.py')} --eager", 1, "drops a message")
+
+
+def test_a_message_that_disables_a_step(monkeypatch, caught, changed):
+    path = changed(
+        "eager_stale_cell.py",
+        {"        self.was_reset = True\n": ""},
+        "\n    @action\n    def give_up(self) -> None:\n"
+        "        require(len(self.resets) == 0)\n        self.was_reset = True\n",
+    )
+    for module in (messages, importlib.import_module("model_check.explore.check")):
+        monkeypatch.setattr(module, "message_sets", lambda _, o: frozenset(["resets"] * o.eager))
+    caught(f"check {path} --eager", 1, "first changes `give_up`")
+
+
+@pytest.mark.parametrize("options", ["", "--symmetry", "--save {}/search"])
+def test_fingerprints_that_merge_states(options, miscompile, caught, tmp_path):
+    miscompile("print_of(cand, at, length - FIXED_WORDS, cand_tail[k])", "np.uint64(7)")
+    caught(f"{PAXOS} {options.format(tmp_path)}", 4, "two different states for one")
+
+
+def test_a_state_that_is_lost(miscompile, caught):
+    miscompile("mark = cand_tail[k]\n", "mark = cand_tail[k] * np.uint64(cand_meta[k] >> 40 == 0)\n")
+    caught(PAXOS, 4, "has lost a successor")
+
+
+def test_a_fault_that_shows_only_deep_in_a_search(miscompile, caught):
+    last = len(Paxos.ir.actions) - 1
+    miscompile(f"\n    act_{last}_", f"\n    pass  # act_{last}_")
+    caught("check paxos", 4, f"`{Paxos.ir.actions[last].name}` otherwise")
+
+
+def test_a_wrong_predicate_of_liveness(monkeypatch, caught):
+    monkeypatch.setattr(Translator, "_Compare", lambda *_: "True")
+    caught("check passing.py", 1, "misjudges `served`")
+
+
+def test_the_sample_is_the_same_for_any_number_of_workers():
+    one, two = (check(Paxos(Scope(acceptor=3, ballot=2, value=2)), workers=n) for n in (1, 2))
+    assert one.sample == two.sample
+    assert one.to_json()["audited_states"] > 20
+
+
+def test_the_sample_has_the_first_states_and_some_of_every_depth():
+    sample = Sample()
+    sample.offer(10**9, int)
+    order = list(sample)
+    assert order[:20:2] == list(range(10))
+    assert {len(str(number)) for number in order[1:200:2]} == set(range(3, 10))
