@@ -46,7 +46,8 @@ Also in this folder:
 
 - `proof.py`, `processes.py`: select the obligations, and run the provers.
 - `formulas.py`, `comparisons.py`, `environment.py`: translate expressions.
-- `needs_scope.py`: refuses what has no unbounded form.
+- `needs_scope.py`: refuses what has no unbounded form, and kinds of nodes that the prover does not know.
+- `sort_ends.py`: a step assumes that `x + 1` exists only where CPython evaluates it.
 - `templates.py`: candidates for lemmas.
 - `graph.py`, `picture.py`: which lemma needs which.
 """

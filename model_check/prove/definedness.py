@@ -15,6 +15,7 @@ import z3
 
 from model_check.prove.environment import Frame, Ground, Later, Naming, State
 from model_check.prove.formulas import Formulas
+from model_check.prove.sort_ends import stays
 from model_check.prove.sorts import FALSE, fold_and, fold_not, fold_or, le, lt, same
 from model_check.prove.steps import Path, Steps
 from model_check.prove.values import Entries, Optional, Scalar, Value
@@ -54,7 +55,9 @@ class Definedness:
                 return fold_or([self.undefined(value, frame, ground), self.undefined(body, frame.bind(name, Later(value, frame)), ground)])
             case _:
                 parts = [self.undefined(part, frame, ground) for part in ir.children(expr) if isinstance(part, ir.Expr)]
-                return fold_or([*parts, self._itself(expr, frame, ground)])
+                # If a part passes the end of a sort, the step ends before it comes to the expression itself.
+                reached = [self.formulas.holds(stays(part), frame, True, ground) for part in ir.children(expr)]
+                return fold_or([*parts, fold_and([*reached, self._itself(expr, frame, ground)])])
 
     def _in_turn(self, operands: Sequence[ir.Expr], frame: Frame, ground: Ground, going_on: bool) -> z3.BoolRef:
         """Operands in order: each is evaluated only if all before it were true (`going_on`), or all were false."""
@@ -62,6 +65,7 @@ class Definedness:
         for operand in operands:
             parts.append(fold_and([*before, self.undefined(operand, frame, ground)]))
             before.append(self.formulas.holds(operand, frame, going_on, ground))
+            before.append(self.formulas.holds(stays(operand), frame, True, ground))
         return fold_or(parts)
 
     def _over(self, binders: Sequence[ir.Binder], frame: Frame, ground: Ground, leaf: Callable[[Frame], z3.BoolRef]) -> z3.BoolRef:
@@ -128,12 +132,12 @@ class WatchedSteps(Steps):
     def _statement(self, statement: ir.Statement, path: Path) -> list[Path]:
         if ir.may_lack_value(statement):
             ground = path.ground.copy(goal=True)
-            claim = self._claim(statement, path.frame, ground)
+            claim = self.claim(statement, path.frame, ground)
             if not z3.is_false(claim):
                 self._claims.append((ground, claim))
         return super()._statement(statement, path)
 
-    def _claim(self, statement: ir.Statement, frame: Frame, ground: Ground) -> z3.BoolRef:
+    def claim(self, statement: ir.Statement, frame: Frame, ground: Ground) -> z3.BoolRef:
         """The claim that a statement's own expressions have no value. For a loop, this includes its body."""
         undefined = self._definedness.undefined
         if isinstance(statement, ir.ForEach):
@@ -146,7 +150,7 @@ class WatchedSteps(Steps):
         """The same claim for the statements in one iteration of a loop, in order."""
         parts = []
         for statement in body:
-            parts.append(self._claim(statement, frame, ground))
+            parts.append(self.claim(statement, frame, ground))
             match statement:
                 case ir.If(condition=condition, then=then, otherwise=otherwise):
                     for truth, block in ((True, then), (False, otherwise)):

@@ -106,9 +106,9 @@ class Naming:
         return self._name("the", probe, value.sort, lambda t: self._unless(fold_not(value.exists), t, value.holds(t)))
 
     def after(self, x: z3.ExprRef) -> z3.ExprRef:
-        """The next element of an ordered sort. It always exists, because there is no scope."""
+        """The next element of an ordered sort. For a greatest element it is x itself; see `sort_ends.py`."""
         y = z3.Const("y!", x.sort())
-        return self._name("next", x, x.sort(), lambda t: z3.And(lt(x, t), z3.ForAll([y], z3.Or(le(y, x), le(t, y)))))
+        return self._name("next", x, x.sort(), lambda t: z3.And(le(x, t), z3.ForAll([y], z3.Or(le(y, x), z3.And(lt(x, t), le(t, y))))))
 
     def before(self, x: z3.ExprRef, zero: z3.ExprRef) -> z3.ExprRef:
         """The previous element, if x is not the least."""

@@ -220,7 +220,7 @@ class Formulas(Comparisons):
                 a = self.member(element, left, frame, truth, ground, naming)
                 b = self.member(element, right, frame, truth if operator != "-" else not truth, ground, naming)
                 return fold_or([a, b]) if (operator == "|") == truth else fold_and([a, b])
-            case ir.SetComprehension(element=made, binders=(binder,)) if isinstance(made, ir.Name) and made.name == binder.name:
+            case ir.SetComprehension(element=made, binders=(binder,)) if _only_filters(made, binder):
                 inner = frame.bind(binder.name, element)
                 within = [self.holds(f, inner, truth, ground) for f in binder.filters]
                 if isinstance(binder.domain, ir.SetDomain):
@@ -370,6 +370,12 @@ class Formulas(Comparisons):
                 last = fold_if(le(old.last, new.last), new.last, old.last)
                 return Entries(type_, old.after, last, lambda i: choose(le(i, old.last), old.at(i), new.at(i)))
         raise AssertionError(expr)
+
+
+def _only_filters(made: ir.Expr, binder: ir.Binder) -> bool:
+    """Whether a comprehension is `{x for x in ... if ...}` over a sort, a set or positions."""
+    plain = isinstance(binder.domain, ir.SortDomain | ir.SetDomain | ir.IndexDomain)
+    return plain and isinstance(made, ir.Name) and made.name == binder.name
 
 
 def _always(truth: bool, ground: Ground | None) -> z3.BoolRef:

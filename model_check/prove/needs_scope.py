@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from model_check.behaviour.known_kinds import refuse_unknown_kinds
 from spec.language import ir
 from spec.language.types import EnumType, MapType, SortType, closure
 
@@ -17,6 +18,20 @@ _COUNTING: dict[type[ir.Expr], str] = {
     ir.Arithmetic: "arithmetic",
     ir.Ordinal: "a plain number",
 }
+
+_KNOWN = {
+    *(ir.Const, ir.Name, ir.Read, ir.Entry, ir.Field, ir.RecordExpr, ir.Some, ir.Unwrap, ir.IsNone),
+    *(ir.Compare, ir.Junction, ir.Not, ir.Conditional, ir.Quantifier, ir.First, ir.Call, ir.LetIn),
+    *(ir.Member, ir.SetExpr, ir.SetOperation, ir.SetComprehension, ir.MapComprehension),
+    *(ir.EmptySeq, ir.Bound, ir.At, ir.Append, ir.Slice, ir.Splice, ir.Extend),
+    *(ir.Neighbour, ir.Extremum, ir.IsQuorum, ir.IsMajority, ir.InForce, *_COUNTING),
+}
+"""The kinds of expressions that `formulas.py`, `definedness.py` and `sort_ends.py` translate or refuse by name."""
+
+
+def refuse_unknown(protocol: ir.ProtocolIR) -> None:
+    """Raise SpecError for a kind of node or domain that the prover was not written for."""
+    refuse_unknown_kinds(protocol, "first-order formulas", _KNOWN.__contains__)
 
 
 def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:

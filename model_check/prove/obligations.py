@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 import z3
 
 from model_check.prove.definedness import DEFINED, Definedness, WatchedSteps
 from model_check.prove.environment import Frame, Ground, State
 from model_check.prove.formulas import Formulas
+from model_check.prove.needs_scope import refuse_unknown
 from model_check.prove.refinement import Abstraction
 from model_check.prove.sorts import Universe
 from model_check.prove.steps import Path, Steps
@@ -37,6 +38,8 @@ class Obligation:
 
     action: str
     lemma: str
+    about: frozenset[str] | None = field(default=None, compare=False, repr=False)
+    """For `defined`: the only properties and mappings whose expressions must have a value. None for all."""
 
 
 @dataclass(frozen=True)
@@ -59,9 +62,11 @@ def obligations_of(protocol: type[Protocol]) -> list[Obligation]:
     return found + [Obligation(IMPLICATION, name) for name in (*protocol.theorems, *_defined(*_of_one_state(protocol.ir)))]
 
 
-def _of_one_state(protocol: ir.ProtocolIR) -> list[ir.Expr]:
-    """The expressions of invariants and refinement mappings."""
-    return [p.body for p in protocol.of_kind("invariant")] + [value for r in protocol.refinements for _, value in r.assignments]
+def _of_one_state(protocol: ir.ProtocolIR, about: frozenset[str] | None = None) -> list[ir.Expr]:
+    """The expressions of invariants and refinement mappings: of all, or of the named ones."""
+    found = [(p.name, p.body) for p in protocol.of_kind("invariant")]
+    found += [(r.name, value) for r in protocol.refinements for _, value in r.assignments]
+    return [expr for name, expr in found if about is None or name in about]
 
 
 def _defined(*nodes: object) -> tuple[str, ...]:
@@ -73,6 +78,7 @@ class Encoding:
     """A protocol with its lemmas as first-order formulas, for any cluster size. Some of its rules may be removed."""
 
     def __init__(self, protocol: type[Protocol], without: frozenset[str] = frozenset()) -> None:
+        refuse_unknown(protocol.ir)
         self.ir = protocol.ir
         self.obligations = obligations_of(protocol)
         self.universe = Universe(self.ir, protocol.order)
@@ -136,7 +142,7 @@ class Encoding:
         paths, free = self.paths(obligation.action)
         with self.universe.names_from(free):
             if obligation.lemma == DEFINED:
-                return [Query(tuple(ground.facts), claim) for ground, claim in self._undefined(obligation.action, paths) if not z3.is_false(claim)]
+                return [Query(tuple(ground.facts), claim) for ground, claim in self._undefined(obligation, paths) if not z3.is_false(claim)]
             found = []
             for path in paths:
                 ground = path.ground.copy(goal=True)
@@ -154,16 +160,17 @@ class Encoding:
         frame = Frame({}, self.state, after) if prop.on_step else Frame({}, after)
         return [self.formulas.holds(prop.body, frame, False, ground)]
 
-    def _undefined(self, action: str, paths: list[Path]) -> Iterator[tuple[Ground, z3.BoolRef]]:
+    def _undefined(self, obligation: Obligation, paths: list[Path]) -> Iterator[tuple[Ground, z3.BoolRef]]:
         """The claims that an evaluated expression has no value: in an action and the action properties, or in the other properties."""
+        action, about = obligation.action, obligation.about
         if action == INITIATION:
             yield from WatchedSteps(self.formulas).claims(self.ir.init, {})
             return
         if action == IMPLICATION:
-            expressions = _of_one_state(self.ir)
+            expressions = _of_one_state(self.ir, about)
         else:
             yield from WatchedSteps(self.formulas).claims(self.ir.action(action), self.state)
-            expressions = [p.body for p in self.ir.of_kind("action_property")]
+            expressions = [p.body for p in self.ir.of_kind("action_property") if about is None or p.name in about]
         for expr in expressions:
             for path in paths:
                 ground = path.ground.copy(goal=True)

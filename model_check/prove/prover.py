@@ -107,6 +107,9 @@ class Prover:
                 result, support = self.refute(query, obligation, known)
                 if result != z3.unsat:
                     return Discharge(obligation, str(result), time.perf_counter() - began, tuple(used), self._reason)
+            if obligation.about is not None and support:
+                # Hints are for all properties. Each lemma that stays here must be proved, too.
+                support = self.core(query, support, 1.0)
             used.append(support)
         return Discharge(obligation, "unsat", time.perf_counter() - began, tuple(used))
 

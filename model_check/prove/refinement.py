@@ -16,10 +16,13 @@ from dataclasses import replace
 
 import z3
 
+from model_check.prove.definedness import WatchedSteps
 from model_check.prove.environment import Frame, Ground, Later, Naming, State
 from model_check.prove.formulas import Formulas
-from model_check.prove.sorts import exists, fold_and, fold_not, fold_or, forall
-from model_check.prove.steps import Path, Steps
+from model_check.prove.needs_scope import refuse_unknown
+from model_check.prove.sort_ends import stays
+from model_check.prove.sorts import FALSE, exists, fold_and, fold_not, fold_or, forall
+from model_check.prove.steps import Path
 from model_check.prove.values import Entries, Record, Related, Scalar, Value, mentions
 from model_check.prove.values import replace as replace_term
 from spec.language import ir
@@ -35,6 +38,7 @@ class Abstraction:
     def __init__(self, formulas: Formulas, mapping: ir.Refinement) -> None:
         self.mapping = mapping
         self.ir: ir.ProtocolIR = mapping.target.ir  # type: ignore[attr-defined]  # the parser accepts protocols only
+        refuse_unknown(self.ir)
         self.universe = formulas.universe
         missing = [s.name for s in self.ir.sorts if s not in self.universe.protocol.sorts]
         if missing:
@@ -42,7 +46,7 @@ class Abstraction:
         self.concrete = formulas
         # The abstract protocol keeps all its rules, even one with the same name as a removed rule of the concrete protocol.
         self.formulas = Formulas(formulas.universe, formulas.signature, frozenset())
-        self.steps = Steps(self.formulas)
+        self.steps = WatchedSteps(self.formulas)
 
     def unmatched_start(self, state: State, ground: Ground) -> z3.BoolRef:
         """The claim that the image of a concrete initial state is not an initial state of the abstract protocol."""
@@ -149,9 +153,30 @@ class Abstraction:
                     yield inner, (*free, *bound), (outside, *limits)
 
     def _refused(self, statements: Sequence[ir.Statement], frame: Frame, ground: Ground | None, then: Callable[[Frame], z3.BoolRef]) -> z3.BoolRef:
-        """The claim that a guard among the statements fails, or that `then` fails after them."""
+        """The claim that a guard among the statements fails, that one passes the end of a sort, or that `then` fails after them."""
         if not statements:
             return then(frame)
+        fails, first = self._fails(statements, frame, ground, then), statements[0]
+        if isinstance(first, ir.ForEach):
+            leaves = fold_not(self.steps.loop_stays(first, frame, ground or Ground(), surely=True))
+        else:
+            leaves = self.formulas.holds(stays(first, surely=True), frame, False, ground)
+        return fold_or([fails, leaves, self._no_value(first, frame, ground)])
+
+    def _no_value(self, statement: ir.Statement, frame: Frame, ground: Ground | None) -> z3.BoolRef:
+        """The claim that a statement of the abstract protocol evaluates an expression without a value."""
+        if not ir.may_lack_value(statement):
+            return FALSE
+        if ground is not None:
+            return self.steps.claim(statement, frame, ground)
+        # Parameters are bound here, so the elements that the claim names must be bound, too.
+        own = Ground()
+        with self.universe.new_constants() as named:
+            claim = self.steps.claim(statement, frame, own)
+        return exists(named, fold_and([*own.facts, claim]))
+
+    def _fails(self, statements: Sequence[ir.Statement], frame: Frame, ground: Ground | None, then: Callable[[Frame], z3.BoolRef]) -> z3.BoolRef:
+        """The same claim, if the first statement does not pass the end of a sort."""
         statement, *rest = statements
 
         def go_on(end: Frame) -> z3.BoolRef:
@@ -174,7 +199,7 @@ class Abstraction:
                 return self._refused(procedure.body, frame.enter(procedure, arguments), ground, go_on)
             case ir.Store() | ir.Insert() | ir.Remove() | ir.ForEach():
                 known = ground if ground is not None else Ground()
-                (end,) = self.steps.block((statement,), Path(frame, known))
+                (end,) = self.steps.effect(statement, Path(frame, known))
                 if ground is None and known.facts:
                     self.formulas.refuse(statement, "a value that must be named for any parameters of an abstract action")
                 return go_on(end.frame)

@@ -114,6 +114,7 @@ class Universe:
         self.order = order
         self._sorts: dict[str, z3.SortRef] = {}
         self._counter = itertools.count()
+        self._collecting: list[list[z3.ExprRef]] = []
         self.axioms: list[z3.BoolRef] = []
         for sort in protocol.sorts:
             self._declare(sort)
@@ -191,7 +192,19 @@ class Universe:
 
     def fresh(self, sort: z3.SortRef, hint: str) -> z3.ExprRef:
         """A new constant."""
-        return z3.Const(f"{hint}!{next(self._counter)}", sort)
+        made = z3.Const(f"{hint}!{next(self._counter)}", sort)
+        for constants in self._collecting:
+            constants.append(made)
+        return made
+
+    @contextlib.contextmanager
+    def new_constants(self) -> Iterator[list[z3.ExprRef]]:
+        """Collect the constants that the body makes."""
+        self._collecting.append([])
+        try:
+            yield self._collecting[-1]
+        finally:
+            self._collecting.pop()
 
 
 def subterms(formulas: Iterable[z3.ExprRef]) -> Iterator[z3.ExprRef]:

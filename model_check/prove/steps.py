@@ -14,7 +14,8 @@ import z3
 
 from model_check.prove.environment import Frame, Ground, Later, Naming, State
 from model_check.prove.formulas import Formulas
-from model_check.prove.sorts import FALSE, TRUE, fold_and, fold_not, fold_or, le, same
+from model_check.prove.sort_ends import stays
+from model_check.prove.sorts import FALSE, TRUE, fold_and, fold_if, fold_not, fold_or, forall, le, same
 from model_check.prove.values import Members, Optional, Record, Related, Scalar, Value, anything, choose, mentions
 from model_check.prove.values import replace as replace_term
 from spec.language import ir
@@ -88,6 +89,44 @@ class Steps:
         return paths
 
     def _statement(self, statement: ir.Statement, path: Path) -> list[Path]:
+        if not path.assume(self.stays(statement, path.frame, path.ground)):
+            return []
+        return self.effect(statement, path)
+
+    def stays(self, statement: ir.Statement, frame: Frame, ground: Ground) -> z3.BoolRef:
+        """What follows if a statement does not pass the end of a sort. For a loop, this includes its body."""
+        if isinstance(statement, ir.ForEach):
+            return self.loop_stays(statement, frame, ground, surely=False)
+        return self.formulas.holds(stays(statement), frame, True, ground)
+
+    def loop_stays(self, loop: ir.ForEach, frame: Frame, ground: Ground, *, surely: bool) -> z3.BoolRef:
+        """The condition that no iteration passes the end of a sort. `surely` is as in `sort_ends.stays`."""
+        if not ir.may_leave_scope(loop):
+            return TRUE
+        binder, known = loop.binder, len(ground.facts)
+        turn = self.universe.fresh(self.universe.sort(binder.type), binder.name)
+        each = self._body_stays(loop.body, frame.bind(binder.name, Scalar(binder.type, turn)), ground, surely)
+        if any(mentions(fact, turn) for fact in ground.facts[known:]):
+            self.formulas.refuse(loop.body[0], f"a value that must be named for each `{binder.name}`")
+        return forall([turn], each) if mentions(each, turn) else each
+
+    def _body_stays(self, body: tuple[ir.Statement, ...], frame: Frame, ground: Ground, surely: bool) -> z3.BoolRef:
+        naming, parts = Naming(self.universe, ground), []
+        for statement in body:
+            parts.append(self.formulas.exact(stays(statement, surely=surely), frame, naming))
+            if isinstance(statement, ir.If):
+                test = self.formulas.exact(statement.condition, frame, naming)
+                then = self._body_stays(statement.then, frame, ground, surely)
+                otherwise = self._body_stays(statement.otherwise, frame, ground, surely)
+                parts.append(fold_if(test, then, otherwise))
+            if isinstance(statement, ir.Perform):
+                inner = frame.enter(statement.procedure, statement.arguments)
+                parts.append(self._body_stays(statement.procedure.body, inner, ground, surely))
+            frame = replace(frame, state=self._merged((statement,), frame, ground))
+        return fold_and(parts)
+
+    def effect(self, statement: ir.Statement, path: Path) -> list[Path]:
+        """The paths through a statement, whether or not its own expressions pass the end of a sort."""
         match statement:
             case ir.Require(condition=condition, rule=rule):
                 return [path] if rule and rule in self.formulas.without else self._assume(condition, True, path)
@@ -104,7 +143,7 @@ class Steps:
                 return [self._for_each(binder, body, path)]
             case ir.Store() | ir.Insert() | ir.Remove():
                 return [path.store(self.stored(statement, path.frame, path.ground))]
-        raise AssertionError(statement)
+        self.formulas.refuse(statement, f"`{type(statement).__name__}`")
 
     def _leave(self, outer: Path, inner: Path) -> Path:
         """The path with the names of the outer block."""
