@@ -66,9 +66,9 @@ def prove(
     satisfy every lemma, and that every action preserves every lemma. Each such pair of an action and a lemma is an obligation.
 
     Where an obligation stays open, the report shows a step of a small cluster that breaks the lemma. The state before that step may be
-    unreachable, so an open obligation is not a violation.
+    unreachable, so an open obligation is not a violation. Before PROVED, CPython searches small scopes for a violation.
 
-    Exit status: 0 proved, 2 usage or spec error, 3 not proved, or only for some actions (--action).
+    Exit status: 0 proved, 1 CPython found a violation, 2 usage or spec error, 3 not proved, or only for some actions (--action).
     """
     if candidates is not None and not suggesting:
         raise click.UsageError("--candidates needs --suggest")
@@ -79,7 +79,7 @@ def prove(
         with live_line(console(stderr=True), "looking for lemmas"):
             suggestion = suggest(find_proof(spec), None if candidates is None else find_protocol(candidates), limits=Limits(timeout, seed))
         print_suggestion(console(), suggestion)
-        return 0 if suggestion.complete else EXIT_STATUS["not_proved"]
+        return EXIT_STATUS[suggestion.verdict]
     load = functools.partial(find_proof, spec)
     workers = jobs or os.cpu_count() or 1
     limits = Limits(timeout, seed, None if max_memory is None else max_memory // workers)

@@ -8,7 +8,8 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
-from ionian.report.check import print_change, print_counterexample, print_end, print_explanation, print_origin, print_steps, put, verdict_line
+from ionian.report.check import print_change, print_counterexample, print_end, print_explanation, print_origin, print_steps, print_verdict, put
+from ionian.report.cross_check import MISSED, print_cross_check, refuted
 from model_check.behaviour.wording import counted, duration, number
 from model_check.bounded.bmc import BmcResult
 from model_check.bounded.counterexample import Counterexample
@@ -22,6 +23,8 @@ def print_bmc(out: Console, result: BmcResult, *, full: bool = False, stats: boo
     through = f", through states that satisfy {' and '.join(result.bounds.constraints)}" if result.bounds.constraints else ""
     start = f" from {result.bounds.start}" if result.bounds.start else ""
     put(out, f"Z3 looks for a violation within {counted(result.max_depth, 'step')}{start}{through}.", 0, style="dim")
+    if result.verdict == "holds":
+        print_cross_check(out, result.cross_check)
     if stats:
         _print_depths(out, result)
     print_end(out, result, _where(result), full=full)
@@ -42,17 +45,35 @@ def _print_depths(out: Console, result: BmcResult) -> None:
 def _where(result: BmcResult) -> str:
     """The meaning of the verdict."""
     if result.verdict == "holds":
-        return f"within this scope for {counted(result.depth, 'step')}; longer behaviours were not checked"
+        return f"within this scope for {counted(result.depth, 'step')}; longer behaviours were not checked{not_checked(result.not_checked)}"
+    if result.objection:
+        return _objection(result)
+    if result.cross_check is not None and result.cross_check.refutation is not None:
+        return refuted(result.cross_check.refutation)
     if result.verdict == "violated":
         return f"{result.property} after {counted(result.depth, 'step')}, the fewest from {result.bounds.start or 'the start'}"
     covered = f"no violation within {counted(result.depth, 'step')}" if result.depth >= 0 else "nothing was checked"
     return f"stopped: {result.stopped}; {covered}"
 
 
+def not_checked(names: tuple[str, ...]) -> str:
+    """The end of a verdict that names the properties which a solver cannot check."""
+    return f"; not checked: {', '.join(names)} (use `ionian check`)" if names else ""
+
+
+def _objection(result: BmcResult | InductionResult) -> str:
+    """Why the gate refuses a green verdict, and what to do."""
+    grounds = result.grounds()
+    if grounds is not None and grounds.checked:
+        return f"{result.objection}; raise --slots, add an invariant that limits the set, or use `ionian prove`"
+    return result.objection + (not_checked(result.not_checked) or "; Z3 needs an @invariant or an @action_property")
+
+
 def print_induction(out: Console, result: InductionResult, stats: bool = False) -> None:
     """Print the report of an attempt at induction."""
     print_origin(out, result.origin)
     put(out, f"Z3 tries {_how(result)}.", 0, style="dim")
+    print_cross_check(out, result.cross_check)
     if stats and result.goals:
         table = Table("property", "", box=None, pad_edge=False)
         table.add_column("seconds", justify="right")
@@ -63,7 +84,7 @@ def print_induction(out: Console, result: InductionResult, stats: bool = False) 
     out.print()
     for word in ("inductive", "not inductive"):
         names = [name for name, (found, _) in result.goals.items() if found == word]
-        if names and result.verdict != "holds":
+        if names and result.verdict != "holds" and (result.cross_check is None or result.trace is None):
             put(out, f"{word}: {', '.join(names)}", 0)
     if result.counterexample is not None and result.verdict != "violated":
         out.print()
@@ -72,7 +93,7 @@ def print_induction(out: Console, result: InductionResult, stats: bool = False) 
     if result.trace is not None and result.explanation is not None:
         print_counterexample(out, result.trace, result.explanation)
         out.print()
-    out.print(verdict_line(result.verdict, _induction_where(result)))
+    print_verdict(out, result.verdict, _induction_where(result))
 
 
 def _how(result: InductionResult) -> str:
@@ -126,8 +147,10 @@ def _variables_that_matter(protocol: ir.ProtocolIR, found: Counterexample) -> se
 def _induction_where(result: InductionResult) -> str:
     """The meaning of the verdict."""
     if result.verdict == "holds":
-        bounds = " and with these sets" if result.bounded else ""
-        return f"within this scope{bounds}: all {len(result.goals)} properties are inductive together"
+        return f"within this scope: all {len(result.goals)} properties are inductive together{not_checked(result.not_checked)}"
+    if result.cross_check is not None and result.cross_check.refutation is not None:
+        beyond = f"CPython found this run; Z3 tried only sets of up to {counted(result.slots, 'member')} (--slots)"
+        return refuted(result.cross_check.refutation, beyond if result.bounded else MISSED)
     if result.violation is not None:
         return f"{result.property} after {counted(result.violation.depth, 'step')}, the fewest possible"
     if result.stopped:
@@ -135,5 +158,5 @@ def _induction_where(result: InductionResult) -> str:
     if result.counterexample is not None and result.counterexample.reachable == "reachable":
         return "the step above can happen; correct the spec"
     if result.counterexample is None:
-        return "inductive only if all properties are: leave out --property"
+        return "inductive only if all properties are: leave out --property" if result.untested else _objection(result)
     return "no violation found; add an invariant that excludes state 0"

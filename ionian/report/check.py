@@ -124,7 +124,12 @@ def print_end(out: Console, result: EngineResult, where: str, *, full: bool) -> 
     elif isinstance(result, Figures) and (never := [name for name, count in result.coverage.items() if count.enabled == 0]):
         put(out, f"never taken: {', '.join(never)}", 0, style="yellow")
     out.print()
-    for line in verdict_line(result.verdict, where).wrap(out, out.width):
+    print_verdict(out, result.verdict, where)
+
+
+def print_verdict(out: Console, verdict: str, where: str) -> None:
+    """Print a verdict with its meaning, wrapped between words."""
+    for line in verdict_line(verdict, where).wrap(out, out.width):
         line.rstrip()
         out.print(line)
 

@@ -5,11 +5,13 @@ from __future__ import annotations
 from rich.console import Console
 from rich.text import Text
 
-from ionian.report.bounded import print_counterexample_to_induction
-from ionian.report.check import put, verdict_line
+from ionian.report.bounded import not_checked, print_counterexample_to_induction
+from ionian.report.check import print_verdict, put
+from ionian.report.cross_check import print_cross_check, print_refutation, refuted
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.trace import scope_option
 from model_check.behaviour.wording import counted, duration, number
+from model_check.bounded.bmc import temporal_names
 from model_check.prove.definedness import DEFINED
 from model_check.prove.finite_models import SmallStep
 from model_check.prove.houdini import Suggestion
@@ -29,19 +31,22 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
     rules = dict(proof.protocol.ir.rules)
     for name in sorted(proof.without):
         put(out, f"without the rule: {rules[name]}", 0, style="yellow")
-    if stats:
+    if stats and proof.outcomes:
         _print_stats(out, proof)
     done = f"{number(len(proof.outcomes) - len(proof.open))} of {number(len(proof.outcomes))} obligations proved"
     put(out, f"{done} by {solver_version()} in {duration(proof.seconds)}", 0)
     if proof.verdict == "proved":
+        print_cross_check(out, proof.cross_check, stats)
         _print_extent(out, proof)
+    if proof.cross_check is not None and proof.cross_check.refutation is not None:
+        print_refutation(out, proof.cross_check.refutation)
     command = _print_open(out, proof)
     if proof.verdict == "partly_proved":
         if any(f.obligation.action not in (INITIATION, IMPLICATION) for f in proof.outcomes):
             put(out, "assumed: all lemmas hold before the step", 0)
         command = "to check all actions, and the lemmas that this needs: leave out --action"
     out.print()
-    out.print(verdict_line(proof.verdict, _meaning(proof)))
+    print_verdict(out, proof.verdict, _meaning(proof))
     if command:
         out.print(Text(f"next, {command}", style="dim"), soft_wrap=True)
 
@@ -50,7 +55,7 @@ def _print_extent(out: Console, proof: Proof) -> None:
     """Print what is proved, what that assumes, and what it does not cover."""
     protocol, selected = proof.protocol, proof.selection.lemmas
     if selected:
-        needed = len({f.obligation.lemma for f in proof.outcomes}.difference(selected))
+        needed = len({f.obligation.lemma for f in proof.outcomes}.difference(selected, [DEFINED]))
         put(out, f"proved: {', '.join(selected)}" + (f", and {counted(needed, 'lemma')} that this needs" if needed else ""), 0)
     else:
         own = [p.name for p in protocol.ir.properties if p.kind in ("invariant", "action_property") and not p.topic]
@@ -58,8 +63,7 @@ def _print_extent(out: Console, proof: Proof) -> None:
         put(out, f"properties: {', '.join([*own, *refined])}", 0)
     if assumed := assumptions(protocol):
         put(out, f"assumed: {'; '.join(assumed)}", 0)
-    unread = "" if not selected or DEFINED in selected else f"reads past the end of a log or of None (--lemma {DEFINED})"
-    put(out, f"not covered: {', '.join(filter(None, [protocol.leaves_out, unread, 'liveness', 'implementations of this spec']))}", 0)
+    put(out, f"not covered: {', '.join(filter(None, [protocol.leaves_out, 'liveness', 'implementations of this spec']))}", 0)
 
 
 def _print_open(out: Console, proof: Proof) -> str:
@@ -130,6 +134,15 @@ def _print_small_step(out: Console, protocol: type[Protocol], without: frozenset
 
 
 def _meaning(proof: Proof) -> str:
+    if proof.cross_check is not None and proof.cross_check.refutation is not None:
+        return refuted(proof.cross_check.refutation)
+    temporal = () if proof.selection.lemmas else temporal_names(proof.protocol.ir)
+    if proof.cross_check is not None and not proof.cross_check.states:
+        return f"{proof.objection} in small scopes; weaken the guards of `init`, or give the spec a `default_scope` that has one"
+    if proof.objection:
+        return proof.objection + not_checked(temporal)
+    if proof.stopped and not proof.open:
+        return f"{proof.stopped} before CPython had searched small scopes"
     if proof.stopped:
         return f"{proof.stopped} with {counted(len(proof.open), 'obligation')} open"
     if proof.open:
@@ -137,14 +150,14 @@ def _meaning(proof: Proof) -> str:
         return _what_stays_open(proof) + (" (a bug only if state 0 is reachable)" if shown else "")
     if proof.selection.actions:
         return _part(proof)
-    return f"{'without this rule, ' if proof.without else ''}for {scope_of(proof.protocol)}"
+    return f"{'without this rule, ' if proof.without else ''}for {scope_of(proof.protocol)}{not_checked(temporal)}"
 
 
 def _what_stays_open(proof: Proof) -> str:
     """The number of open obligations. If a selected lemma only needs a lemma that is open: their names."""
     unproved = dict.fromkeys(f.obligation.lemma for f in proof.open)
     selected = proof.selection.lemmas
-    if not selected or not unproved.keys().isdisjoint(selected):
+    if not selected or DEFINED in unproved or not unproved.keys().isdisjoint(selected):
         return f"{counted(len(proof.open), 'obligation')} open"
     return f"{' and '.join(selected)} would follow from other lemmas, but {' and '.join(unproved)} {'is' if len(unproved) == 1 else 'are'} not proved"
 
@@ -195,11 +208,18 @@ def _print_stats(out: Console, proof: Proof) -> None:
 
 def print_suggestion(out: Console, found: Suggestion) -> None:
     """Print the lemmas found for a proof, or the obligations that stay open without further lemmas."""
+    if found.cross_check.refutation is not None:
+        print_refutation(out, found.cross_check.refutation)
+        print_verdict(out, found.verdict, refuted(found.cross_check.refutation))
+        return
+    if found.objection:
+        print_verdict(out, found.verdict, found.objection + not_checked(found.not_checked))
+        return
     extent = f"all {number(found.states)} states" if found.all_states else f"{number(found.states)} states"
     tried = (
         f"{number(found.offered)} candidates: {number(found.true_there)} are true in {extent} of {found.scope_text}, {number(found.inductive)} are inductive"
     )
-    if not found.open_before:
+    if found.complete and not found.open_before:
         result = "The proof needs no further lemma."
     elif found.complete:
         result = "These lemmas complete the proof:"
@@ -207,3 +227,6 @@ def print_suggestion(out: Console, found: Suggestion) -> None:
         result = f"These lemmas are not enough: {', '.join(found.open_after)} stays open. Offer more with --candidates FILE."
     for line in (tried, result, *(f"    {text}" for text in found.suggested.values())):
         out.print(Text(line), soft_wrap=True)
+    print_cross_check(out, found.cross_check)
+    if found.not_checked:
+        put(out, not_checked(found.not_checked).removeprefix("; "), 0)

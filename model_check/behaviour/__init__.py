@@ -27,6 +27,8 @@ one row for each step, one column for each node.
 Also in this folder:
 
 - `specs.py`, `spec_modules.py`: find the protocol that a command names, and import its file.
+- `known_kinds.py`: translations refuse kinds of IR nodes that they do not know.
+- `specs.py`: finds the protocol that a command names.
 - `evaluation.py`, `trace.py`: steps and behaviours under CPython.
 - `run.py`, `run_values.py`, `lookups.py`: a behaviour whose steps are given.
 - `verdict.py`, `gate.py`: verdicts, exit statuses and JSON; what every green verdict must show.

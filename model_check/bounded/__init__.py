@@ -3,7 +3,8 @@
 `bmc.py` looks for a behaviour of at most N steps that violates a property, the shortest first. `induction.py` asks whether
 every step from a state that satisfies the invariants leads to another such state. The states it begins with may be unreachable.
 So a step that it finds is a *counterexample to induction*, not a violation, unless the explorer reaches its first state.
-CPython takes every step again before it is shown.
+CPython takes every step again before it is shown, and searches the scope itself before a green verdict
+(`explore/cross_check.py`).
 
 **Values** (`values.py`) are trees of literals. An element of a sort is one literal for each possible element, exactly one of
 them true. What cannot be is the constant false, and constants are folded. Near the initial state little is possible, so
@@ -11,8 +12,8 @@ formulas are small: Raft with 3 nodes, 3 terms and 2 entries takes 162,000 claus
 
 **Sets** with up to 128 possible members (1,024 for induction) have a literal for each. Larger sets have *slots*, each with a
 member and whether it is used. An AppendEntries of Raft has 10⁴ possible values, but a step adds at most one, so 10 steps fill
-at most 10 slots and nothing is left out. Only induction starts from states with any number of members. There the slots limit
-the answer, and the verdict says so.
+at most 10 slots and nothing is left out. Only induction starts from states with any number of members. So it must also show
+that the slots suffice (`slots.py`).
 
 **Steps** (`steps.py`) are a function of the state before and of choices: which action, and which element for each parameter.
 Each action is evaluated once, with undecided parameters.

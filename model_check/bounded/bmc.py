@@ -14,6 +14,7 @@ from typing import Any
 
 from model_check.behaviour.evaluation import guarded, successors
 from model_check.behaviour.explain import Explanation
+from model_check.behaviour.gate import Grounds
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import Bounds, EngineError, EngineResult, confirm, resolve_names, words_of_start
 from model_check.bounded.circuit import Answer, Literal, Solver
@@ -22,6 +23,7 @@ from model_check.bounded.symmetry_breaking import Precedence
 from model_check.bounded.unrolling import Unrolling, evaluate
 from model_check.bounded.values import Variables
 from model_check.explore.contract import ending_in_order
+from model_check.explore.cross_check import Claim, CrossCheck, cross_check
 from spec.language import IonianError, Protocol, ir
 
 
@@ -31,7 +33,8 @@ class BmcResult(EngineResult):
 
     `depth` is the number of steps within which no property is violated, or -1 if nothing was checked. If a property is violated, it is the
     length of the shortest counterexample, counted from the start that `bounds` names. `depth_seconds` has the time for each depth from 0.
-    `ordered_sorts` are the sorts whose elements are used in their order (symmetry breaking).
+    `ordered_sorts` are the sorts whose elements are used in their order (symmetry breaking). `cross_check` is CPython's search before
+    a green verdict. `not_checked` names the temporal properties, and at depth 0 the action properties.
     """
 
     max_depth: int
@@ -40,12 +43,22 @@ class BmcResult(EngineResult):
     clauses: int = 0
     ordered_sorts: tuple[str, ...] = ()
     bounds: Bounds = field(default_factory=Bounds)
+    properties: tuple[str, ...] = ()
+    not_checked: tuple[str, ...] = ()
+    cross_check: CrossCheck | None = None
+
+    def grounds(self) -> Grounds | None:
+        """What Z3 and CPython checked."""
+        if self.cross_check is None:
+            return None
+        return Grounds(judged=self.cross_check.states, unit="state", checked=self.properties)
 
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
         bounds = {"constraints": self.bounds.constraints, "start": self.bounds.start}
         names = ("verdict", "stopped", "max_depth", "depth", "explanation", "trace", "seconds", "depth_seconds", "clauses")
-        return self.select(*names, engine="bmc", bounds=bounds, symmetry=self.ordered_sorts, property=self.property or None)
+        grounds = ("properties", "not_checked", "cross_check", "objection")
+        return self.select(*names, *grounds, engine="bmc", bounds=bounds, symmetry=self.ordered_sorts, property=self.property or None)
 
 
 def bmc(
@@ -66,7 +79,15 @@ def bmc(
     """
     if depth < 0 or (timeout is not None and timeout <= 0):
         raise IonianError(f"depth must be at least 0, and timeout more than 0 seconds; got depth={depth}, timeout={timeout}")
-    return _Search(protocol, depth, resolve_names(protocol, "constraint", constraints), _chosen(protocol, properties), start, timeout).run(progress)
+    search = _Search(protocol, depth, resolve_names(protocol, "constraint", constraints), _chosen(protocol, properties), start, timeout)
+    if properties is None:
+        search.found.not_checked += temporal_names(protocol.ir)
+    return search.run(progress)
+
+
+def temporal_names(protocol: ir.ProtocolIR) -> tuple[str, ...]:
+    """The properties that no solver here checks. A green verdict names them."""
+    return tuple(p.name for p in protocol.properties if p.kind in ir.TEMPORAL)
 
 
 def _chosen(protocol: Protocol, properties: tuple[str, ...] | None) -> tuple[ir.Property, ...]:
@@ -90,6 +111,8 @@ class _Search:
         self.constraints = [p for p in protocol.ir.of_kind("constraint") if p.name in constraints]
         self.unrolling = Unrolling(protocol, self.encoder, self._begin())
         self.found = BmcResult(origin=Origin.of(protocol), max_depth=depth, bounds=Bounds(constraints, None, words_of_start(start)))
+        self.found.properties = tuple(p.name for p in properties if depth or not p.on_step)
+        self.found.not_checked = tuple(p.name for p in properties if p.name not in self.found.properties)
 
     def _begin(self) -> Variables:
         if self.start is not None:
@@ -97,7 +120,8 @@ class _Search:
             self.precedence.used.clear()
             return self.encoder.domains.state(self.start.states[-1])
         with guarded(self.protocol, "init", None):
-            self.protocol.initial_states()
+            if not self.protocol.initial_states():
+                raise self.protocol.ir.init.place.error("there is no initial state in this scope; weaken the guards of `init`, or raise the scope")
         initial = self.encoder.initial()
         self.solver.require(*initial.valid, *self.precedence.begin(initial.arguments))
         return initial.state
@@ -106,9 +130,20 @@ class _Search:
         """Search. After Ctrl-C, or if memory runs out, the result has what was found so far."""
         with ending_in_order(self.found):
             self._deepen(progress)
+            if self.found.trace is None and not self.found.stopped:
+                self._cross_check()
         self.found.seconds, self.found.clauses = time.monotonic() - self.began, self.solver.clauses
         self.found.ordered_sorts = tuple(str(t) for t in self.precedence.used)
         return self.found
+
+    def _cross_check(self) -> None:
+        """Let CPython search within the same scope and bounds."""
+        found = self.found
+        claim = Claim(found.properties, found.bounds.constraints, found.max_depth, self.start)
+        found.cross_check = cross_check([self.protocol], claim)
+        if refutation := found.cross_check.refutation:
+            found.trace, found.explanation = refutation.trace, refutation.explanation
+            found.depth = len(found.trace.steps) - (0 if self.start is None else len(self.start.steps))
 
     def _deepen(self, progress: Callable[[int, float], None] | None) -> None:
         found = self.found

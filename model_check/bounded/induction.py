@@ -14,13 +14,17 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from model_check.behaviour.evaluation import TYPE_INVARIANT
+from model_check.behaviour.gate import Grounds
 from model_check.behaviour.trace import Origin
 from model_check.behaviour.verdict import EngineResult, Verdict, resolve_names
-from model_check.bounded.bmc import BmcResult, bmc, reason
+from model_check.behaviour.wording import counted
+from model_check.bounded.bmc import BmcResult, bmc, reason, temporal_names
 from model_check.bounded.circuit import FALSE, Answer, Literal, Solver
 from model_check.bounded.counterexample import DEFINED, Counterexample, InductionSteps
+from model_check.bounded.slots import outgrows_slots
 from model_check.explore import interpreter, memory
 from model_check.explore.contract import Options, Outcome, ending_in_order
+from model_check.explore.cross_check import Claim, CrossCheck, cross_check
 from spec.language import IonianError, Protocol, ScopeError, State
 from spec.quorums import symmetric
 
@@ -37,6 +41,9 @@ class InductionResult(EngineResult):
         violation: A behaviour that violates a property: from the base case, or from a counterexample whose first state is reachable.
         bounded: The variables whose sets were tried with at most `slots` members.
         untested: The properties that were assumed but are not among the goals. They may be false, so without them the goals prove nothing.
+        within_slots: Whether it is proved that the `bounded` sets never have more members.
+        not_checked: The temporal properties.
+        cross_check: CPython's search, if all goals are inductive.
     """
 
     k: int
@@ -46,17 +53,28 @@ class InductionResult(EngineResult):
     goals: dict[str, tuple[str, float]] = field(default_factory=dict)
     counterexample: Counterexample | None = None
     violation: BmcResult | None = None
+    within_slots: bool = False
+    not_checked: tuple[str, ...] = ()
+    cross_check: CrossCheck | None = None
+
+    def grounds(self) -> Grounds | None:
+        """The goals, and what their proofs assumed."""
+        if self.counterexample is not None:
+            return None
+        limits = [f"{name} has at most {counted(self.slots, 'member')}" for name in self.bounded if not self.within_slots]
+        checked = tuple(name for name in self.goals if name != DEFINED)
+        return Grounds(judged=len(self.goals), unit="goal", checked=checked, assumed=(*self.untested, *limits))
 
     @property
     def verdict(self) -> Verdict:
         """A counterexample to induction is a violation only if its first state is reachable. Goals hold only together with all that was assumed."""
-        return "inconclusive" if self.trace is None and (self.counterexample is not None or self.untested) else super().verdict
+        return "inconclusive" if self.trace is None and self.counterexample is not None else super().verdict
 
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
         goals = {name: {"verdict": verdict, "seconds": seconds} for name, (verdict, seconds) in self.goals.items()}
         found = {"counterexample_to_induction": self.counterexample, "violation": self.violation, "bounded": dict.fromkeys(self.bounded, self.slots)}
-        return self.select("k", "verdict", "stopped", "seconds", engine="induction", goals=goals, **found)
+        return self.select("k", "verdict", "stopped", "seconds", "not_checked", "cross_check", "objection", engine="induction", goals=goals, **found)
 
 
 def induct(
@@ -108,6 +126,7 @@ class _Attempt:
         self.solver = Solver(self.unrolling.encoder.circuit, deadline)
         untested = tuple(p.name for p in assumed if (k > 1 or not p.on_step) and p not in self.goals)
         self.result = InductionResult(origin=Origin.of(protocol), k=k, slots=slots, bounded=self.unrolling.arbitrary.bounded, untested=untested)
+        self.result.not_checked = temporal_names(protocol.ir) if wanted is None else ()
 
     @property
     def left(self) -> float | None:
@@ -118,7 +137,7 @@ class _Attempt:
         """Check the base case, then the step for each goal."""
         names = tuple(p.name for p in self.goals)
         base = bmc(self.protocol, self.k - 1, properties=names, timeout=self.left)
-        if base.verdict != "holds":
+        if base.trace is not None or base.stopped:
             self.result.stopped = base.stopped
             self._violated(base)
             return
@@ -141,17 +160,32 @@ class _Attempt:
             self.result.counterexample = replace(found, reachable=reachable, searched=searched)
             if reachable == "reachable" and found.explanation is not None:
                 self._violated(bmc(self.protocol, 1 << 10, properties=(found.goal,), timeout=self.left))
+        elif names and not self.result.stopped and not self.result.untested:
+            self._confirm(names)
+
+    def _confirm(self, names: tuple[str, ...]) -> None:
+        """All goals are inductive. Let CPython search the scope, and show that the slots suffice."""
+        result = self.result
+        result.cross_check = cross_check([self.protocol], Claim(names))
+        if refutation := result.cross_check.refutation:
+            trace, steps = refutation.trace, len(refutation.trace.steps)
+            self._violated(BmcResult(origin=result.origin, trace=trace, explanation=refutation.explanation, max_depth=steps, depth=steps))
+        elif result.bounded:
+            answer = outgrows_slots(self.unrolling, self.solver, self.deadline)
+            result.within_slots = answer.verdict == "unsat"
+            result.stopped = reason(answer) if answer.verdict == "unknown" else ""
 
     def _violated(self, found: BmcResult) -> None:
         """Record the violation that bounded model checking has found, if any."""
         if found.trace is not None:
             self.result.violation, self.result.trace, self.result.explanation = found, found.trace, found.explanation
+            self.result.cross_check = self.result.cross_check or found.cross_check
 
     def _failing(self) -> Iterator[tuple[str, Literal]]:
         """Each goal, with the condition that the last state, or step, violates it."""
         for prop in self.goals:
             yield prop.name, self.unrolling.failing(prop)
-        if self.wanted is None and (meets_no_value := self.unrolling.meets_no_value(self.goals)) != FALSE:
+        if not self.result.untested and (meets_no_value := self.unrolling.meets_no_value(self.goals)) != FALSE:
             yield DEFINED, meets_no_value
 
     def _reachable(self, state: State) -> tuple[str, str]:

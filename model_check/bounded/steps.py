@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from model_check.behaviour.known_kinds import refuse_unknown_kinds
 from model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Literal
 from model_check.bounded.expressions import Evaluator
 from model_check.bounded.values import MASK_LIMIT, Algebra, Domains, Element, Slots, Table, Value, Variables
@@ -146,6 +147,7 @@ class Encoder:
     """The initial states, steps and properties of a protocol over one circuit. Another protocol's encoder may share the circuit."""
 
     def __init__(self, protocol: Protocol, mask_limit: int = MASK_LIMIT, circuit: Circuit | None = None) -> None:
+        refuse_unknown_kinds(protocol.ir, "circuits", lambda kind: hasattr(Evaluator, f"_{kind.__name__}"))
         self.protocol = protocol
         self.circuit = Circuit() if circuit is None else circuit
         self.domains = Domains(protocol, mask_limit)

@@ -178,7 +178,8 @@ class Domains:
 
     def small(self, of: Type) -> bool:
         """Whether a set of this member type has a literal for each possible member."""
-        return self.count(of) <= self.mask_limit
+        # `first` and quorums need the elements of a sort in their order, which slots do not keep.
+        return isinstance(of, SortType) or self.count(of) <= self.mask_limit
 
     def keys(self, type_: MapType) -> list[tuple[int, ...]]:
         """The keys of a map type as numbers, in order."""

@@ -32,6 +32,7 @@ rule, but a shorter one may lie outside them.
 Also in this folder:
 
 - `audit/`: CPython repeats a sample of each search before HOLDS.
+- `cross_check.py`: the short search by CPython before a solver's green verdict.
 - `parts/`: one search on many machines.
 - `memory.py`, `estimate.py`: the limit of memory, and the expected number of states.
 - `spec_digest.py`: names a spec in saved searches and in the cache.

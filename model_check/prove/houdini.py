@@ -12,15 +12,20 @@ import random
 import tempfile
 from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 import z3
 
 from model_check.behaviour.evaluation import guarded, successors
+from model_check.behaviour.gate import objection
 from model_check.behaviour.specs import find_protocol
+from model_check.bounded.bmc import temporal_names
+from model_check.explore.cross_check import CrossCheck
+from model_check.prove.definedness import DEFINED
 from model_check.prove.finite_models import SmallStep
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation, Query, obligations_of
+from model_check.prove.proof import check_provable, grounds_of, search_small_scopes
 from model_check.prove.prover import Discharge, Limits, Prover, Support
 from model_check.prove.templates import Template, templates
 from spec.language import Protocol, Scope, State, ir
@@ -47,6 +52,9 @@ class Suggestion:
     inductive: int
     suggested: Mapping[str, str]
     open_after: tuple[str, ...]
+    cross_check: CrossCheck = field(default_factory=CrossCheck)
+    objection: str = ""
+    not_checked: tuple[str, ...] = ()
 
     @property
     def scope_text(self) -> str:
@@ -56,7 +64,14 @@ class Suggestion:
     @property
     def complete(self) -> bool:
         """Whether the proof is complete with the suggested lemmas."""
-        return not self.open_after
+        return self.verdict == "proved"
+
+    @property
+    def verdict(self) -> str:
+        """The verdict on the proof with the suggested lemmas, as in `Proof`."""
+        if self.cross_check.refutation is not None:
+            return "violated"
+        return "not_proved" if self.open_after else "inconclusive" if self.objection else "proved"
 
 
 def suggest(protocol: type[Protocol], candidates: type[Protocol] | None = None, *, limits: Limits | None = None) -> Suggestion:
@@ -68,7 +83,8 @@ def suggest(protocol: type[Protocol], candidates: type[Protocol] | None = None, 
     Raises SpecError if `candidates` does not extend the protocol, or if a candidate has no value in a state.
     """
     limits = limits or Limits(timeout=30.0)
-    wanted = {p.name for p in protocol.ir.safety_properties}
+    check_provable(protocol)
+    wanted = {o.lemma for o in obligations_of(protocol)}
     extended, generated = with_templates(_extension(protocol, candidates))
     before = Prover(protocol, frozenset(), replace(limits, timeout=limits.timeout / _TEMPLATE_SPEEDUP))
     still_open = [o for o in obligations_of(protocol) if o.lemma in wanted and not before.discharge(o).discharged]
@@ -78,7 +94,9 @@ def suggest(protocol: type[Protocol], candidates: type[Protocol] | None = None, 
     true_there = _true_on(small, offered, states, generated)
     search = _Houdini(extended, wanted | {p.name for p in true_there}, frozenset(generated), limits)
     search.run()
-    used = search.used(wanted)
+    used = search.used_with_values(wanted)
+    open_after = tuple(sorted((wanted | {DEFINED}) - search.alive))
+    searched = CrossCheck() if open_after else search_small_scopes(protocol, wanted, (), limits.seed)
     texts = {p.name: generated[p.name].text if p.name in generated else p.doc.partition("\n")[0] for p in offered}
     return Suggestion(
         open_before=tuple(still_open),
@@ -89,7 +107,10 @@ def suggest(protocol: type[Protocol], candidates: type[Protocol] | None = None, 
         true_there=len(true_there),
         inductive=sum(p.name in search.alive for p in true_there),
         suggested={p.name: texts[p.name] for p in offered if p.name in used},
-        open_after=tuple(sorted(wanted - search.alive)),
+        open_after=open_after,
+        cross_check=searched,
+        objection="" if open_after else objection(grounds_of(protocol, search.discharged.values(), searched)),
+        not_checked=temporal_names(protocol.ir),
     )
 
 
@@ -108,6 +129,8 @@ def _extension(protocol: type[Protocol], candidates: type[Protocol] | None) -> t
         if lacking:
             message = f"{theirs.name} has no {kind} `{lacking[0]}`; write the candidates as lemmas of a class derived from {own.name}"
             raise theirs.place.error(message)
+    if candidates.is_variant and not protocol.is_variant:
+        raise theirs.place.error(f"{theirs.name} is a variant, so its proof says nothing about {own.name}; leave out `variant=True`")
     return candidates
 
 
@@ -208,7 +231,7 @@ class _Houdini(Prover):
 
     def run(self) -> None:
         """Find the largest inductive subset. An undecided candidate counts as not preserved."""
-        waiting = deque(o for o in self.encoding.obligations if o.lemma in self.alive)
+        waiting = deque(o for o in self.encoding.obligations if o.lemma in self.alive - {DEFINED})
         while waiting:
             obligation = waiting.popleft()
             if obligation.lemma not in self.alive:
@@ -224,6 +247,25 @@ class _Houdini(Prover):
             for other in dependent:
                 del self.discharged[other]
             waiting.extend(dependent)
+
+    def used_with_values(self, wanted: set[str]) -> set[str]:
+        """Like `used`, and show that the actions and these lemmas have a value. If so, `defined` is alive afterwards."""
+        self.alive.add(DEFINED)
+        self.limits = self._limits[False]
+        needed = self.used(wanted | {DEFINED})
+        obligations = [o for o in self.encoding.obligations if o.lemma == DEFINED]
+        covered: frozenset[str] = frozenset()
+        while obligations and needed != covered:
+            covered = frozenset(needed)
+            for obligation in obligations:
+                found = self.discharge(replace(obligation, about=covered))
+                if not found.discharged:
+                    self.alive.discard(DEFINED)
+                    return needed
+                self.discharged.pop(obligation, None)
+                self.discharged[found.obligation] = found
+            needed = self.used(needed)
+        return needed
 
     def used(self, wanted: set[str]) -> set[str]:
         """The candidates on which the wanted properties depend. They are left out one by one, templates first, as long as the proof succeeds."""

@@ -1,18 +1,23 @@
 """Runs a proof for any cluster size: selects the obligations, discharges them, and sums up the result.
 
 A lemma is proved only together with the lemmas that its proof assumes. So after the obligations of a selected lemma come those of the
-lemmas that they used, and so on. An obligation of one action alone shows less: the steps of this action preserve the lemma, if all lemmas
+lemmas that they used, and so on. The actions and all these lemmas must also have a value wherever they are evaluated.
+
+An obligation of one action alone shows less: the steps of this action preserve the lemma, if all lemmas
 hold before them.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Any
 
+from model_check.behaviour.gate import Grounds, objection
 from model_check.behaviour.trace import scope_option
+from model_check.bounded.bmc import temporal_names
+from model_check.explore.cross_check import EFFORT, Claim, CrossCheck, cross_check, small_scopes
 from model_check.prove.definedness import DEFINED
 from model_check.prove.ledger import entry_of, read_ledger, solver_version
 from model_check.prove.needs_scope import refuse_what_needs_a_scope
@@ -67,6 +72,15 @@ class Proof:
     limits: Limits
     seconds: float
     stopped: str = ""
+    cross_check: CrossCheck | None = None
+    """CPython's search of small scopes. It runs if the solver has discharged all obligations."""
+
+    @property
+    def objection(self) -> str:
+        """Why the discharged obligations are not a proof. Empty if the gate has no objection."""
+        if self.cross_check is None or self.cross_check.refutation is not None:
+            return ""
+        return objection(grounds_of(self.protocol, self.outcomes, self.cross_check, self.selection))
 
     @property
     def open(self) -> list[Discharge]:
@@ -77,9 +91,11 @@ class Proof:
     def verdict(self) -> str:
         """`proved`: the selected lemmas hold in every reachable state. `partly_proved`: only the selected actions were checked.
 
-        `not_proved`: some obligation has a counterexample to induction.
+        `not_proved`: some obligation has a counterexample to induction. `violated`: CPython refutes what the solver proved.
         """
-        if not self.open:
+        if self.cross_check is not None and self.cross_check.refutation is not None:
+            return "violated"
+        if not self.open and not self.stopped and not self.objection:
             return "partly_proved" if self.selection.actions else "proved"
         return "not_proved" if any(f.result == "sat" for f in self.open) else "inconclusive"
 
@@ -97,8 +113,35 @@ class Proof:
             "timeout": self.limits.timeout,
             "obligations": [_entry(f) for f in self.outcomes],
             "stopped": self.stopped,
+            "objection": self.objection,
+            "not_checked": list(temporal_names(self.protocol.ir)),
+            "cross_check": None if self.cross_check is None else self.cross_check.to_json(),
             "seconds": round(self.seconds, 2),
         }
+
+
+def grounds_of(protocol: type[Protocol], outcomes: Collection[Discharge], searched: CrossCheck, selection: Selection = Selection()) -> Grounds:
+    """What some discharged obligations show, and what they only assume."""
+    done = {outcome.obligation for outcome in outcomes}
+    shown = {obligation.lemma for obligation in done}
+    used = {name for outcome in outcomes for support in outcome.support for name in support}
+    needed = {DEFINED, *shown, *used}
+    missing = dict.fromkeys(o.lemma for o in obligations_of(protocol) if o.lemma in needed and o not in done)
+    stated = (*(p.name for p in protocol.ir.safety_properties), *(r.name for r in protocol.ir.refinements))
+    asked = selection.lemmas or stated
+    return Grounds(
+        judged=len(done),
+        unit="obligation",
+        checked=tuple(name for name in asked if name in shown),
+        has_initial_state=searched.states > 0,
+        skipped=tuple(name for name in asked if name not in shown),
+        assumed=tuple(missing),
+    )
+
+
+def search_small_scopes(protocol: type[Protocol], names: Collection[str], without: Collection[str], seed: int) -> CrossCheck:
+    """Let CPython try to refute properties and mappings that the solver has proved."""
+    return cross_check(small_scopes(protocol, without), Claim(names), seed=seed, effort=3 * EFFORT)
 
 
 def _entry(found: Discharge) -> dict[str, Any]:
@@ -188,9 +231,17 @@ def prove(
             stopped = "interrupted"
         # Also after an interrupt: without the next level, the selected lemmas are not proved.
         level = [] if selection.actions else _next_level(protocol, wanted, found)
-        wanted += level
+        wanted = [o for o in wanted if o not in level] + level
+        for obligation in level:
+            found.pop(obligation, None)
     outcomes = tuple(found.get(o) or Discharge(o, "not tried") for o in wanted)
-    return Proof(protocol, outcomes, selection, removed, limits, time.perf_counter() - began, stopped)
+    proof = Proof(protocol, outcomes, selection, removed, limits, time.perf_counter() - began, stopped)
+    if proof.verdict != "proved":
+        return proof
+    try:
+        return replace(proof, cross_check=search_small_scopes(protocol, {o.lemma for o in wanted}, removed, limits.seed))
+    except KeyboardInterrupt:
+        return replace(proof, stopped="interrupted")
 
 
 def _next_level(protocol: type[Protocol], wanted: Sequence[Obligation], found: Mapping[Obligation, Discharge]) -> list[Obligation]:
@@ -198,7 +249,22 @@ def _next_level(protocol: type[Protocol], wanted: Sequence[Obligation], found: M
     if any(o not in found or not found[o].discharged for o in wanted):
         return []
     assumed = {name for outcome in found.values() for support in outcome.support for name in support}
-    return [o for o in obligations_of(protocol) if o.lemma in assumed and o not in found]
+    lemmas = [o for o in obligations_of(protocol) if o.lemma in assumed and o not in found]
+    return lemmas or _definedness(protocol, wanted)
+
+
+def _definedness(protocol: type[Protocol], proved: Sequence[Obligation]) -> list[Obligation]:
+    """The obligations that the actions and the proved lemmas have a value. One comes again if it must now cover more lemmas."""
+    names = frozenset(o.lemma for o in proved) - {DEFINED}
+    on_steps = names.intersection(p.name for p in protocol.ir.of_kind("action_property"))
+    covered = {o: o.about for o in proved}
+    found = []
+    for obligation in obligations_of(protocol):
+        about = names if obligation.action == IMPLICATION else on_steps
+        is_done = obligation in covered and covered[obligation] in (None, about)
+        if obligation.lemma == DEFINED and not is_done:
+            found.append(replace(obligation, about=about))
+    return found
 
 
 def _longest_first(obligations: Sequence[Obligation], hints: Mapping[Obligation, Discharge]) -> list[Obligation]:

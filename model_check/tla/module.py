@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from model_check.behaviour.evaluation import abstraction
 from model_check.behaviour.fairness import Fairness
+from model_check.behaviour.known_kinds import refuse_unknown_kinds
 from model_check.tla import layout as tla
 from model_check.tla.bounds import stays
 from model_check.tla.comments import block, prose
@@ -29,6 +30,7 @@ class Module:
     """
 
     def __init__(self, protocol: Protocol, mapping: ir.Refinement | None = None) -> None:
+        refuse_unknown_kinds(protocol.ir, "TLA+", lambda kind: hasattr(Translator, f"_{kind.__name__.lower()}"))
         self.protocol, self.ir, self.mapping = protocol, protocol.ir, mapping
         self.abstract = None if mapping is None else Module(abstraction(protocol, mapping.name)[0])
         self.types: list[Type] = mentioned(protocol.ir)

@@ -109,7 +109,7 @@ def closed(found: dict) -> bool:
 def test_a_lemma_is_proved_with_the_lemmas_that_it_needs(without: tuple[str, ...], tmp_path, capsys) -> None:
     """`validity` stands alone; `agreement` needs lemmas that need others in turn."""
     status, found = proved("paxos", "--lemma", "validity", *without, tmp_path=tmp_path)
-    assert (status, found["verdict"], {o["lemma"] for o in found["obligations"]}) == (0, "proved", {"validity"})
+    assert (status, found["verdict"], {o["lemma"] for o in found["obligations"]}) == (0, "proved", {"validity", "defined"})
     out = capsys.readouterr().out
     assert "\nproved: validity\n" in out
     assert ("PROVED  without this rule, for any" in " ".join(out.split(" "))) == bool(without)
@@ -117,7 +117,7 @@ def test_a_lemma_is_proved_with_the_lemmas_that_it_needs(without: tuple[str, ...
         status, found = proved("paxos", "--lemma", "agreement", tmp_path=tmp_path)
         assert (status, found["verdict"]) == (0, "proved")
         assert closed(found)
-        assert len({o["lemma"] for o in found["obligations"]}) == 9
+        assert len({o["lemma"] for o in found["obligations"]} - {"defined"}) == 9
         assert "\nproved: agreement, and 8 lemmas that this needs\n" in capsys.readouterr().out
 
 

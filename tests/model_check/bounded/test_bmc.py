@@ -220,9 +220,13 @@ class Chosen(Protocol):
 '''
 
 
-@pytest.mark.parametrize(("guard", "verdict", "depth"), [("a != b", "violated", 1), ("a == b", "violated", 2), ("False", "holds", 3)])
+@pytest.mark.parametrize(("guard", "verdict", "depth"), [("a != b", "violated", 1), ("a == b", "violated", 2), ("False", "no initial state", None)])
 def test_guards_in_init(load_spec, guard: str, verdict: str, depth: int) -> None:
     protocol = load_spec(GUARDED_INIT.format(guard=guard)).Chosen(Scope(node=3))
+    if not protocol.initial_states():
+        with pytest.raises(SpecError, match=verdict):
+            bmc(protocol, 3)
+        return
     found = bmc(protocol, 3)
     assert (found.verdict, found.depth) == (verdict, depth)
 
