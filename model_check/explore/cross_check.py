@@ -245,16 +245,15 @@ class _Search:
 
     def _unmatched(self, mapping: RefinementMapping, visit: _Visit) -> Refutation | None:
         self.spent += _MAPPING
-        if visit.before is None:
-            allowed = mapping.allows_initially(visit.state)
-        else:
-            allowed = self._allows(mapping, visit.before.state, visit.state)
-        if allowed:
+        if self._allows(mapping, visit):
             return None
         trace = replace(self._trace(visit), violates=mapping.refinement.name)
         return Refutation(trace, images=tuple(map(mapping.image, trace.states[-2:])))
 
-    def _allows(self, mapping: RefinementMapping, state: State, after: State) -> bool:
+    def _allows(self, mapping: RefinementMapping, visit: _Visit) -> bool:
+        if visit.before is None:
+            return mapping.allows_initially(visit.state)
+        state, after = visit.before.state, visit.state
         image, abstract = mapping.image(state), mapping.abstract
         if image == mapping.image(after):
             return True

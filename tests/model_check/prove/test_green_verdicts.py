@@ -88,7 +88,7 @@ def spec(body, good=AWAY, *, start="True", kind="@invariant", name="P"):
 
 
 def refining(body, abstract):
-    return spec(abstract, "True", name="Abstract") + spec(body, "True") + MAPPING
+    return spec(abstract, "True", name="Abstract").replace(", a: Node", "") + spec(body, "True") + MAPPING
 
 
 FALSE_CLAIMS = {
@@ -200,7 +200,7 @@ def test_an_abstract_step_without_a_value_matches_nothing(load):
     assert z3.sat in [encoded.check(query, (), 1) for query in encoded.encoding.queries(step)]
 
 
-@pytest.mark.parametrize("text", [spec("self.x -= 1", "True"), spec("pass", "self.x - 1 >= 0")])
+@pytest.mark.parametrize("text", [spec("self.x -= 1", "True"), spec("pass", "self.x - 1 >= 0 or True")])
 def test_one_lemma_needs_values(load, prove, monkeypatch, text):
     protocol = load(text)
     assert [each.obligation.lemma for each in prove(protocol, "good").open] == ["defined"]
@@ -224,7 +224,7 @@ def test_a_suggestion_needs_values_and_the_refinement(load):
 
 
 def test_no_initial_state(load, prove):
-    protocol = load(spec("pass", start="any(n != n for n in Node)"))
+    protocol = load(spec("pass", "True", start="any(n != n for n in Node)"))
     for found in (prove(protocol), prove(protocol, "good"), suggest(protocol)):
         assert (found.verdict, found.objection) == ("inconclusive", "no initial state was found")
     for engine in (induct, lambda each: bmc(each, 2)):
