@@ -48,10 +48,10 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
         pytest.param(
             lambda protocol: bmc(protocol, 2),
             BROKEN,
-            "engine max_depth depth bounds symmetry property explanation trace depth_seconds clauses",
+            "engine max_depth depth bounds symmetry property explanation trace depth_seconds clauses properties not_checked cross_check objection",
             id="bmc",
         ),
-        pytest.param(induct, BROKEN, "engine k goals counterexample_to_induction violation bounded", id="induct"),
+        pytest.param(induct, BROKEN, "engine k goals counterexample_to_induction violation bounded not_checked cross_check objection", id="induct"),
     ],
 )
 def test_the_keys_of_json_stay(run: Callable[[Protocol], EngineResult], protocol: Protocol, keys: str) -> None:
