@@ -25,6 +25,7 @@ from model_check.bounded.values import Variables
 from model_check.explore.contract import ending_in_order
 from model_check.explore.cross_check import Claim, CrossCheck, cross_check
 from spec.language import IonianError, Protocol, ir
+from spec.language.protocol import refresh
 
 
 @dataclass(kw_only=True, repr=False)
@@ -77,6 +78,7 @@ def bmc(
     that is finished and the seconds so far. Raises IonianError for options that do not fit the protocol, and SpecError if an expression of the
     spec has no value.
     """
+    refresh(protocol)
     if depth < 0 or (timeout is not None and timeout <= 0):
         raise IonianError(f"depth must be at least 0, and timeout more than 0 seconds; got depth={depth}, timeout={timeout}")
     search = _Search(protocol, depth, resolve_names(protocol, "constraint", constraints), _chosen(protocol, properties), start, timeout)

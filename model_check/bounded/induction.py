@@ -26,6 +26,7 @@ from model_check.explore import interpreter, memory
 from model_check.explore.contract import Options, Outcome, ending_in_order
 from model_check.explore.cross_check import Claim, CrossCheck, cross_check
 from spec.language import IonianError, Protocol, ScopeError, State
+from spec.language.protocol import refresh
 from spec.quorums import symmetric
 
 _SMALL = 2 << 20
@@ -101,6 +102,7 @@ def induct(
         max_memory: The limit of memory for the explorer, in bytes. It searches for the first state of a counterexample to induction.
         progress: Called with each goal and its result.
     """
+    refresh(protocol)
     if k < 1 or slots < 1 or max_memory < 1 or (timeout is not None and timeout <= 0):
         raise IonianError(f"k, slots and max_memory must be at least 1, and timeout more than 0 seconds; got {k=}, {slots=}, {max_memory=}, {timeout=}")
     wanted = None if properties is None else resolve_names(protocol, "property", properties)

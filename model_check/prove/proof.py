@@ -26,6 +26,7 @@ from model_check.prove.processes import Task, discharge_all
 from model_check.prove.prover import Discharge, Limits
 from spec.language import Protocol, SpecError, ir
 from spec.language.errors import nearest_or
+from spec.language.protocol import refresh
 from spec.language.types import SeqType
 
 
@@ -176,6 +177,7 @@ def assumptions(protocol: type[Protocol]) -> list[str]:
 
 def check_provable(protocol: type[Protocol]) -> None:
     """Raise SpecError if the protocol lacks what a proof needs: formulas that count nothing, an order of its sorts, and theorems that exist."""
+    refresh(protocol)
     refuse_what_needs_a_scope(protocol.ir)
     name, place = protocol.ir.name, protocol.ir.place
     example = ", ".join(s.name for s in protocol.ir.sorts)

@@ -200,7 +200,7 @@ def test_an_abstract_step_without_a_value_matches_nothing(load):
     assert z3.sat in [encoded.check(query, (), 1) for query in encoded.encoding.queries(step)]
 
 
-@pytest.mark.parametrize("text", [spec("self.x -= 1", "True"), spec("pass", "self.x - 1 >= 0 or True")])
+@pytest.mark.parametrize("text", [spec("self.x -= 1", "True"), spec("pass", "not self.moved or self.x - 1 >= 0")])
 def test_one_lemma_needs_values(load, prove, monkeypatch, text):
     protocol = load(text)
     assert [each.obligation.lemma for each in prove(protocol, "good").open] == ["defined"]
