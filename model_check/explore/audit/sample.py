@@ -15,8 +15,8 @@ _FIRST = 200
 _GAP = 64
 """After n states, the next pick is at most n / _GAP states away."""
 _LEAST_WORK = 60_000
-_WORK_PER_STEP = 0.003
-"""A unit of work takes about as long as twenty of the fastest steps of compiled code."""
+_WORK_PER_STEP = 0.0012
+"""A unit of work takes about as long as fifty of the fastest steps of compiled code."""
 
 
 class Sample(Generic[T]):

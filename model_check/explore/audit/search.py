@@ -13,14 +13,14 @@ from spec.language import Protocol
 def audit_search(protocol: Protocol, options: Options, outcome: Outcome) -> None:
     """Audit the reductions and the edge of the scope, on the sample that the engine has left."""
     steps = outcome.generated_states
-    reference = Reference(protocol, options, Budget(steps, share=0.5))
+    reference = Reference(protocol, options, Budget(steps, share=0.3))
     if options.symmetry:
         audit_symmetry(reference, outcome.sample)
     if options.eager:
         # The states of the sample have lost their dead messages, the first states have not.
         first = options.start or protocol.initial_states()
-        reference.budget = Budget(steps)
+        reference.budget = Budget(steps, share=0.7)
         audit_messages(reference, [*first[:1], *outcome.sample, *first[1:]])
     if outcome.left_scope and options.max_depth is None:
-        reference.budget = Budget(steps, share=0.3)
+        reference.budget = Budget(steps, share=0.2)
         outcome.hidden = hidden_by_scope(reference, outcome.sample)

@@ -20,7 +20,8 @@ nowhere, a fair loop avoids these states: they are removed, and the rest is spli
 checking", 1987). This is exact, and needs few rounds.
 
 **The edge of the scope.** An action that would leave the scope is possible in the real system. So it counts as possible here, and it never happens: a
-behaviour that only the scope ends is not fair, hence no counterexample. If this makes the difference, the verdict is INCONCLUSIVE, and the report shows the run.
+behaviour that only the scope ends is not fair, hence no counterexample. If this makes the difference, the verdict is INCONCLUSIVE,
+and the report shows the run.
 
 **Evidence.** CPython replays each lasso, and checks the property and all fairness conditions on it again (`lasso.py`). TLC finds the same verdicts.
 
