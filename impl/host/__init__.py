@@ -12,7 +12,7 @@ that is checked is the host that runs. It has no clock, thread or network of its
         send(host.handle(FinishWrite(host.id)))
     ...                                           # empty host.completed and host.answered
 
-- `events.py`: the events, as records.
+- `events.py`: the events, as records. `clock.py`: their time, for leases.
 - `host.py`: `handle`, and what all protocols share.
 - `raft_host.py`, `multi_paxos_host.py`, `paxos_host.py`: the duties for each protocol.
 - `disk.py`: what a host needs of a disk, and a disk in memory whose writes a crash can tear.

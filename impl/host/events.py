@@ -16,6 +16,8 @@ class Event:
     """Something that has happened at a host."""
 
     host: int
+    now: float | None = field(default=None, kw_only=True, repr=False)
+    """The host's clock in ticks, read just before `handle`. Only a host with leases needs it."""
 
 
 @dataclass(slots=True)
@@ -56,6 +58,14 @@ class Transfer(Event):
     """The host starts to hand leadership over."""
 
     target: int
+
+
+@dataclass(slots=True)
+class ChangeMembers(Event):
+    """The host, a leader, has begun to change the cluster to these members."""
+
+    voters: tuple[int, ...]
+    learners: tuple[int, ...] = ()
 
 
 @dataclass(slots=True)

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from typing import Any, Protocol
 
 from impl.host import events
+from impl.host.clock import EventClock
 from impl.host.disk import Disk
 from impl.host.events import BeginWrite, Deliver, Event, FailureObserver, FinishWrite, Observer, Tick
 
@@ -69,6 +70,8 @@ class Host(ABC):
     machine: Any
     writing: Any
     """The data for `finish_write`; None if no write is in progress."""
+    clock: EventClock | None
+    """None unless the node needs the time of each event."""
 
     def __init__(
         self,
@@ -78,7 +81,9 @@ class Host(ABC):
         disk: Disk[Any, Any],
         observer: Observer | None = None,
         on_failure: FailureObserver | None = None,
+        clock: EventClock | None = None,
     ) -> None:
+        self.clock = clock
         self.observer = observer
         self.on_failure = on_failure
         self.id: int = config.id
@@ -98,6 +103,8 @@ class Host(ABC):
         try:
             if event.host != self.id:
                 raise ValueError(f"the event is for n{event.host}, but this is n{self.id}")
+            if self.clock is not None:
+                self.clock.start(event)
             if type(event) is BeginWrite:
                 sent = event.messages = self.begin_write()
             elif type(event) is FinishWrite:
@@ -112,6 +119,9 @@ class Host(ABC):
             if self.on_failure is not None:
                 self.on_failure(event, error)
             raise
+        finally:
+            if self.clock is not None:
+                self.clock.stop()
         if self.observer is not None:
             self.observer(event)
         return sent

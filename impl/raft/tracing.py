@@ -23,7 +23,7 @@ class Event(Enum):
     RECEIVE = "receive"
     """A well-formed message from a member has arrived, and has had no effect yet. The detail is the message."""
     DONE = "done"
-    """The node has fully handled a tick, a message, a proposal or a finished write. No detail."""
+    """The node has fully handled a tick, a message, a proposal or a finished write, or has appended an entry of its own. No detail."""
     READY = "ready"
     """The node has returned a Ready. The caller is now writing and sending. The detail is the Ready."""
     PERSISTED = "persisted"

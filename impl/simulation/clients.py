@@ -11,7 +11,7 @@ from random import Random
 from typing import Any, Protocol, TypeAlias
 
 from impl import multi_paxos, raft
-from impl.host.events import Propose, Read
+from impl.host.events import Event, Propose, Read
 from impl.host.host import Host
 from impl.simulation.history import Operation
 from impl.simulation.machines import Reply, Request
@@ -21,14 +21,18 @@ Handler: TypeAlias = Callable[[int, Any], None]
 
 
 class Run(Protocol):
-    """The part of a run that clients use."""
+    """The part of a run that clients and operators use."""
 
     now: int
     events: int
     hosts: dict[int, Host]
+    enter: Callable[[Host, Event], list[Any]]
 
     def schedule(self, delay: int, handler: Handler, target: int, detail: Any) -> None:
         """Call a handler after a delay."""
+
+    def handle(self, event: Event) -> None:
+        """Make an event happen, and let its host do the work that follows."""
 
     def work(self, host: Host) -> None:
         """Let a host do the work that follows a client's request."""
@@ -142,10 +146,10 @@ class Clients:
         try:
             if request.operation in READS:
                 context = b"%d.%d.%d" % (request.client, request.sequence, attempt[1])
-                host.handle(Read(target, context))
+                self._run.enter(host, Read(target, context))
                 self._reads[target][context] = request
             else:
-                host.handle(Propose(target, request.encode()))
+                self._run.enter(host, Propose(target, request.encode()))
                 self._commands[target][request.client] = request.sequence
             self._run.work(host)
         except (raft.ProposalRefused, multi_paxos.ProposalRefused) as refusal:

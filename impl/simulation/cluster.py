@@ -39,10 +39,22 @@ class Cluster:
     tick: int = 10 * MILLISECOND
     clocks: Mapping[int, float] = field(default_factory=dict)
     """For each host with a slow or fast clock: the factor by which the time between two ticks is longer."""
+    spares: int = 0
+    """For Raft: this many more hosts, which are no members until a change adds them."""
+    drift: float | None = None
+    """For leases: by which share a clock's rate may be wrong; by default the nodes' `max_drift`.
+
+    Where `clocks` or a fault asks for more, only the ticks come later or earlier.
+    """
 
     @property
     def ids(self) -> tuple[int, ...]:
         """The hosts."""
+        return tuple(range(1, self.nodes + self.spares + 1))
+
+    @property
+    def voters(self) -> tuple[int, ...]:
+        """The hosts that are members at the beginning."""
         return tuple(range(1, self.nodes + 1))
 
     def hosts(
@@ -69,6 +81,8 @@ class Cluster:
             raise ValueError(f"unknown protocol {self.protocol!r}; the protocols are {', '.join(PROTOCOLS)}")
         if tracer is not None and self.protocol != "raft":
             raise ValueError(f"{self.protocol} has no trace events; leave tracer out, or use raft")
+        if self.spares and self.protocol != "raft":
+            raise ValueError(f"{self.protocol} has fixed members; leave spares out, or use raft")
         hosts = {n: self._host(n, Random(f"node {n} of {seed}").randrange, machine, tracer) for n in self.ids}
         for host in hosts.values():
             host.observer = observer
@@ -77,7 +91,8 @@ class Cluster:
 
     def _host(self, n: int, random: Callable[[int], int], machine: Machine, tracer: Tracer | None) -> Host:
         if self.protocol == "raft":
-            return RaftHost(raft.Config(n, self.ids, **self.settings), random, machine, tracer)
+            settings = {"dynamic_members": self.spares > 0, **self.settings}
+            return RaftHost(raft.Config(n, self.voters, **settings), random, machine, tracer)
         if self.protocol == "multi-paxos":
             return MultiPaxosHost(multi_paxos.Config(n, self.ids, **self.settings), random, machine)
         return PaxosHost(paxos.Config(n, self.ids, self.ids, self.ids, **self.settings), random, machine)

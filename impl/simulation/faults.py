@@ -85,3 +85,11 @@ class Compact(Fault):
     """An operator lets a host replace its log by a snapshot."""
 
     host: int
+
+
+@dataclass(frozen=True)
+class ChangeMembers(Fault):
+    """An operator asks for these members, again and again, until they are in force or outdated."""
+
+    voters: tuple[int, ...]
+    learners: tuple[int, ...] = ()

@@ -7,11 +7,12 @@ runs that each contain everything (Groce et al., "Swarm Testing", 2012).
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from dataclasses import replace
 from random import Random
 from typing import Any, Final
 
 from impl.simulation.cluster import Cluster
-from impl.simulation.faults import Compact, Crash, Drift, Fault, OneWay, Partition, SlowDisk, Transfer, Unreliable
+from impl.simulation.faults import ChangeMembers, Compact, Crash, Drift, Fault, OneWay, Partition, SlowDisk, Transfer, Unreliable
 from impl.simulation.latency import MILLISECOND, Exponential
 from impl.simulation.network import Link
 
@@ -113,3 +114,24 @@ def draw_outage(seed: int, hosts: tuple[int, ...], at: int, until: int) -> tuple
     random = Random(f"outage of {seed}")
     down = random.sample(hosts, random.randint(0, (len(hosts) - 1) // 2))
     return (Crash(at, until, tuple(sorted(down))),) if down else ()
+
+
+def draw_changes(seed: int, hosts: tuple[int, ...], duration: int) -> tuple[Fault, ...]:
+    """Changes of members at random times. Any hosts may become the voters, and others learners."""
+    random = Random(f"changes of {seed}")
+    interval = 2 * _even(random, *INTERVALS)
+    now = random.randrange(min(interval, duration))
+    schedule = []
+    while now < duration:
+        voters = sorted(random.sample(hosts, random.randint(1, len(hosts))))
+        learners = [n for n in hosts if n not in voters and random.random() < 0.5]
+        schedule.append(ChangeMembers(now, tuple(voters), tuple(learners)))
+        now += 1 + int(random.expovariate(1 / interval))
+    return tuple(schedule)
+
+
+def with_leases(seed: int, cluster: Cluster) -> Cluster:
+    """A Raft cluster with random leases. Long ones outlast an election, so new leaders must wait."""
+    random = Random(f"leases of {seed}")
+    lease = {"lease_ticks": random.choice((4, 20, 50)), "max_drift": random.choice((0.05, 0.3))}
+    return replace(cluster, settings={**cluster.settings, **lease})

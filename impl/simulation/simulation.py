@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from heapq import heappop, heappush
 from random import Random
 from typing import Any
@@ -14,7 +14,9 @@ from impl.host.raft_host import RaftHost
 from impl.raft import Role, Tracer
 from impl.raft.messages import InstallSnapshot
 from impl.simulation import faults
+from impl.simulation.changes import Operator
 from impl.simulation.clients import Clients, Handler
+from impl.simulation.clocks import DriftingClock
 from impl.simulation.cluster import Cluster
 from impl.simulation.faults import Fault, LastingFault
 from impl.simulation.history import Operation
@@ -73,13 +75,29 @@ class Simulation:
         self._tearing: dict[int, int] = {}
         """Hosts that will crash during their next write, with the number of parts that survive."""
         self._lasting: list[LastingFault] = []
+        self._clocks = self._make_clocks()
+        self.enter: Callable[[Host, Event], list[Any]] = self._timed if self._clocks else Host.handle
+        """Passes an event to a host, with the time if there are leases."""
+        self.operator = Operator(self, cluster.voters, 2 * cluster.tick)
         self._take_conditions()
         clocks = Random(f"clocks of {seed}")
         for n in cluster.ids:  # the clocks do not tick at the same time
             self.schedule(clocks.randrange(cluster.tick) + 1, self._tick, n, None)
         for fault in faults:
-            self.schedule(fault.at, self._fault_begins, 0, fault)
+            self.inject(fault)
         self.clients = Clients(self, workload, Random(f"clients of {seed}"))
+
+    def _make_clocks(self) -> dict[int, DriftingClock]:
+        cluster, random, clocks = self.cluster, Random(f"readings of {self.seed}"), {}
+        for n, host in self.hosts.items():
+            if host.clock is not None:
+                drift = host.config.max_drift if cluster.drift is None else cluster.drift
+                clocks[n] = DriftingClock(random.randrange(1000), cluster.tick, drift)
+        return clocks
+
+    def _timed(self, host: Host, event: Event) -> list[Any]:
+        event.now = self._clocks[host.id].read(self.now)
+        return host.handle(event)
 
     @property
     def history(self) -> list[Operation]:
@@ -119,6 +137,17 @@ class Simulation:
                 return True
         return False
 
+    def completes_change(self, time: int) -> bool:
+        """Run on until the last change of members is complete, at most for this many microseconds."""
+        end = self.now + time
+        while not self.operator.is_done and self.now < end:
+            self.run(min(end, self.now + _GLANCE))
+        return self.operator.is_done
+
+    def inject(self, fault: Fault) -> None:
+        """Add a fault that begins now or later."""
+        self.schedule(fault.at - self.now, self._fault_begins, 0, fault)
+
     def schedule(self, delay: int, handler: Handler, target: int, detail: Any) -> None:
         """Call a handler after a delay. Events at the same time happen in the order in which they were scheduled."""
         self._scheduled += 1
@@ -130,7 +159,7 @@ class Simulation:
         self.schedule(self._ticks[target], self._tick, target, None)
         host = self.hosts[target]
         if host.node is not None:
-            host.handle(Tick(target))
+            self.enter(host, Tick(target))
             self.work(host)
 
     def _deliver(self, target: int, message: Any) -> None:
@@ -139,7 +168,7 @@ class Simulation:
             self._lost(message)
             return
         try:
-            host.handle(Deliver(target, message))
+            self.enter(host, Deliver(target, message))
         except (raft.MessageError, paxos.MessageError) as error:
             if self.strict:
                 raise
@@ -158,7 +187,7 @@ class Simulation:
     def handle(self, event: Event) -> None:
         """Make an event happen now, and let its host do the work that follows."""
         host = self.hosts[event.host]
-        host.handle(event)
+        self.enter(host, event)
         self.work(host)
 
     def happened(self, host: Host, event: Event) -> None:
@@ -172,7 +201,7 @@ class Simulation:
         if host.completed or host.answered:
             self.clients.collect(host)
         while host.has_work():
-            sent = host.handle(BeginWrite(host.id, []))
+            sent = self.enter(host, BeginWrite(host.id, []))
             if sent:
                 self._send(sent)
             if not host.must_sync():
@@ -186,7 +215,7 @@ class Simulation:
                 self.schedule(time, self._written, host.id, self._lives[host.id])
 
     def _finish(self, host: Host) -> None:
-        sent = host.handle(FinishWrite(host.id, []))
+        sent = self.enter(host, FinishWrite(host.id, []))
         if sent:
             self._send(sent)
         if host.completed or host.answered:
@@ -228,11 +257,18 @@ class Simulation:
                 for n in hosts:
                     self.crash(n)
             case faults.Transfer(target=target):
-                for host in self.hosts.values():
-                    if isinstance(host, RaftHost) and host.id != target and host.node is not None and host.node.role is Role.LEADER:
-                        self.handle(Transfer(host.id, target))
+                self._transfer(target)
+            case faults.ChangeMembers(voters=voters, learners=learners):
+                self.operator.want(voters, learners)
             case faults.Compact(host=n) if isinstance(found := self.hosts[n], RaftHost) and found.can_compact():
                 self.handle(Compact(n, found.applied_index))
+
+    def _transfer(self, target: int) -> None:
+        for host in self.hosts.values():
+            if not isinstance(host, RaftHost) or host.id == target or host.node is None:
+                continue
+            if host.node.role is Role.LEADER and target in host.node.members.voters:
+                self.handle(Transfer(host.id, target))
 
     def _fault_ends(self, _: int, fault: LastingFault) -> None:
         self._lasting.remove(fault)
@@ -263,10 +299,12 @@ class Simulation:
                     self._slow_until[n] = max(self._slow_until[n], fault.until)
         self._links = {way: (link, link.is_plain) for way, link in links.items()}
         self._ticks = {n: max(1, round(time)) for n, time in ticks.items()}
+        for n, clock in self._clocks.items():
+            clock.follow(self.now, self._ticks[n])
 
     def crash(self, host: int, surviving: int = 0) -> None:
         """Crash a host, unless it is down. Of the writes that are not synced, only the first `surviving` parts reach its disk."""
         if self.hosts[host].node is not None:
             self._lives[host] += 1
             self.clients.disconnect(host)
-            self.hosts[host].handle(Crash(host, surviving))
+            self.enter(self.hosts[host], Crash(host, surviving))

@@ -1,0 +1,36 @@
+"""The clock of a node with leases: the time that the present event has brought."""
+
+from __future__ import annotations
+
+from math import inf, isfinite
+
+from impl.host.events import Event, Restart
+
+_NO_TIME = "a host with leases needs the time of each event; call handle(Event(..., now=ticks))"
+
+
+class EventClock:
+    """It shows a time only during an event. So no read is ever judged by an old time."""
+
+    def __init__(self) -> None:
+        self._now = -inf
+        self._running = False
+
+    def start(self, event: Event) -> None:
+        """An event begins. Raises ValueError if it has no time, or one before the last."""
+        if event.now is None or not isfinite(event.now):
+            raise ValueError(_NO_TIME)
+        if event.now < self._now and not isinstance(event, Restart):
+            raise ValueError(f"now: {event.now} is before {self._now}; use a monotonic clock")
+        self._now = event.now
+        self._running = True
+
+    def stop(self) -> None:
+        """The event has ended."""
+        self._running = False
+
+    def __call__(self) -> float:
+        """The time in ticks."""
+        if not self._running:
+            raise ValueError(_NO_TIME)
+        return self._now
