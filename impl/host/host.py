@@ -155,7 +155,7 @@ class Host(ABC):
 
     def has_work(self) -> bool:
         """Whether `begin_write` would have anything to do."""
-        return self.node is not None and bool(self.node.has_ready())
+        return self.node is not None and self.node.has_ready()
 
     def tick(self) -> None:
         """One unit of the host's own time passes."""
@@ -163,7 +163,7 @@ class Host(ABC):
 
     def receive(self, message: Any) -> None:
         """A message arrives. Raises the node's own MessageError if no correct node sends it."""
-        self._up().step(message)
+        (self.node or self._up()).step(message)
 
     def propose(self, command: bytes) -> None:
         """A client's command arrives. Raises the node's own error if the node rejects it."""
@@ -208,9 +208,9 @@ class Host(ABC):
 
     def _written(self) -> Any:
         """The data of the present write, which is now on the disk. Raises ValueError if there is none."""
-        self._up()
         written, self.writing = self.writing, None
         if written is None:
+            self._up()
             raise ValueError(f"n{self.id} has no write under way; call begin_write first")
         try:
             self.disk.sync()
@@ -252,7 +252,8 @@ class LogHost(Host):
                 if command:  # empty commands belong to the protocol
                     completed.append((command, machine.apply(command)))
             self.applied_index += len(ready.committed.commands)
-        if reads := self._reads + ready.read_states:
+        if self._reads or ready.read_states:
+            reads = self._reads + ready.read_states
             applied = self.applied_index
             self.answered += [read.context for read in reads if read.read_index <= applied]
             self._reads = [read for read in reads if read.read_index > applied]

@@ -52,7 +52,7 @@ class MultiPaxosHost(LogHost):
 
     def begin_write(self) -> list[Message]:
         """Duties 1 to 3, first half."""
-        ready: Ready = self._up().ready()
+        ready: Ready = (self.node or self._up()).ready()
         self.writing = ready
         if ready.votes or ready.max_bal is not None or ready.commit_index is not None:
             self.disk.write(ready)

@@ -67,6 +67,9 @@ class Simulation:
         model = OBJECTS[workload.object]
         self.hosts: dict[int, Host] = cluster.hosts(seed, lambda: Sessions(model), tracer, observer, on_failure)
         self._observer = observer
+        # For hosts without an observer, who might keep them: new events cost a tenth of the time.
+        self._begins = {n: BeginWrite(n) for n in cluster.ids}
+        self._finishes = {n: FinishWrite(n) for n in cluster.ids}
         self._heap: list[tuple[int, int, Handler, int, Any]] = []
         self._scheduled = 0
         self._network, self._disks = Random(f"network of {seed}"), Random(f"disks of {seed}")
@@ -201,7 +204,7 @@ class Simulation:
         if host.completed or host.answered:
             self.clients.collect(host)
         while host.has_work():
-            sent = self.enter(host, BeginWrite(host.id, []))
+            sent = self.enter(host, self._begins[host.id] if host.observer is None else BeginWrite(host.id, []))
             if sent:
                 self._send(sent)
             if not host.must_sync():
@@ -213,9 +216,10 @@ class Simulation:
                 # The rest of the write is as fast as usual when the faults have ended.
                 time = min(int(self._disk_factors[host.id] * usual), max(0, self._slow_until[host.id] - self.now) + usual)
                 self.schedule(time, self._written, host.id, self._lives[host.id])
+                return
 
     def _finish(self, host: Host) -> None:
-        sent = self.enter(host, FinishWrite(host.id, []))
+        sent = self.enter(host, self._finishes[host.id] if host.observer is None else FinishWrite(host.id, []))
         if sent:
             self._send(sent)
         if host.completed or host.answered:
