@@ -20,6 +20,8 @@ from impl.simulation.workload import Workload
 
 _NEVER = 1e9
 """The factor by which the clocks of nodes are slowed down that must not start an election."""
+_LEASE_TICKS = 8
+"""Shorter than an election timeout, so it adds nothing to an outage."""
 _UNLIKELY = 10
 """A random time is almost never more than this many times its mean."""
 
@@ -44,12 +46,16 @@ def measure(deployment: Deployment, method: Method, leader: int, client: int, fs
 def _run(deployment: Deployment, method: Method, leader: int, client: int, fsync: int, operations: int, seed: int) -> list[int]:
     rest = _rest(deployment, fsync)
     clocks = {n + 1: _NEVER for n in range(len(deployment.places)) if n != leader}
-    cluster = Cluster(method.protocol, len(deployment.places), links=links(deployment), disk=Constant(fsync), tick=10 * rest, clocks=clocks)
+    settings = {"lease_ticks": _LEASE_TICKS} if method.leases else {}
+    cluster = Cluster(method.protocol, len(deployment.places), settings, links=links(deployment), disk=Constant(fsync), tick=10 * rest, clocks=clocks)
     watch = Stopwatch(client + 1, method.reads, operations, rest)
     run = Simulation(cluster, Workload(clients=0), seed=seed, observer=watch)
     if method.protocol != "paxos":
         run.run(until=30 * cluster.tick)  # an election takes 10 to 20 ticks
         assert run.hosts[leader + 1].node.leader == leader + 1, "only its clock ticks"
+    if method.leases:  # the lease of an idle leader has ended; reads renew it
+        run.handle(Read(leader + 1, b"first"))
+        run.run(until=run.now + rest)
     watch.start(run)
     while len(watch.times) < operations:
         done = len(watch.times)

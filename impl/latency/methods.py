@@ -23,6 +23,8 @@ class Method:
     """Whether its latency includes the round trip to a stable leader."""
     minimum: Callable[[Deployment, int, int, int], int]
     """The formula for the minimum in microseconds. Its arguments are the deployment, the leader, the client's node and the time of a write."""
+    leases: bool = False
+    """Whether the leader answers by its lease."""
 
 
 METHODS: Final = (
@@ -31,7 +33,8 @@ METHODS: Final = (
     Method("paxos", "paxos", False, False, lambda d, _, client, fsync: decree(d, client, fsync)),
     Method("read-index", "raft", True, True, lambda d, leader, client, _: read_index(d, leader, client)),
     Method("quorum-read", "multi-paxos", True, False, lambda d, _, client, __: quorum_read(d, client)),
+    Method("lease-read", "raft", True, True, lambda d, leader, client, _: d.round_trip(client, leader), leases=True),
 )
 
-ANSWER: Final = tuple(method for method in METHODS if method.name in ("raft", "read-index"))
+ANSWER: Final = tuple(method for method in METHODS if method.name in ("raft", "read-index", "lease-read"))
 """The methods in the short answer."""

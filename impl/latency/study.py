@@ -112,13 +112,14 @@ class Study:
         return Cost.of(leader, {client: self.find(method, client, leader).p50 for client in self.homes})
 
     def lease_cost(self, leader: str) -> Cost:
-        """The latency of reads under a leader's lease: one round trip to the leader. `impl.raft` does not support leases."""
+        """The minimum latency of reads under a leader's lease: one round trip to the leader."""
         nodes = {self.deployment.region(node): node for node in self.deployment.homes}
         return Cost.of(leader, {client: self.deployment.round_trip(nodes[leader], node) for client, node in nodes.items()})
 
     def to_json(self) -> dict[str, Any]:
         """The short answer, for the best region of the leader. Times are in milliseconds."""
         leader = self.leaders[0]
+        leases = any(figure.method.leases for figure in self.figures)
         return {
             "nodes": len(self.deployment.places),
             "placement": self.homes,
@@ -127,6 +128,7 @@ class Study:
             "write_ms": self.cost("raft", leader).to_json(),
             "fsyncs_per_write": self.fsyncs,
             "read_index_ms": self.cost("read-index", leader).to_json(),
+            **({"lease_read_ms": self.cost("lease-read", leader).to_json()} if leases else {}),
             "lease_read_computed_ms": self.lease_cost(leader).to_json(),
             "election_timeout_ms": self.election_timeout / MICROSECONDS,
             "outage_ms": {"p50": percentile(self.outages, 50) / MICROSECONDS, "worst": self.outages[-1] / MICROSECONDS},

@@ -69,6 +69,7 @@ class Simulation:
         self._observer = observer
         # For hosts without an observer, who might keep them: new events cost a tenth of the time.
         self._begins = {n: BeginWrite(n) for n in cluster.ids}
+        self._deliveries = {n: Deliver(n, None) for n in cluster.ids}
         self._finishes = {n: FinishWrite(n) for n in cluster.ids}
         self._heap: list[tuple[int, int, Handler, int, Any]] = []
         self._scheduled = 0
@@ -170,8 +171,13 @@ class Simulation:
         if host.node is None:
             self._lost(message)
             return
+        if host.observer is None and host.on_failure is None:
+            event = self._deliveries[target]
+            event.message = message
+        else:
+            event = Deliver(target, message)
         try:
-            self.enter(host, Deliver(target, message))
+            self.enter(host, event)
         except (raft.MessageError, paxos.MessageError) as error:
             if self.strict:
                 raise
@@ -229,7 +235,9 @@ class Simulation:
         for message in messages:
             link, plain = self._links[message.sender, message.receiver]
             if plain:  # the usual case, and a good part of a run's time
-                self.schedule(link.latency.draw(self._network), self._deliver, message.receiver, message)
+                self._scheduled += 1
+                arrival = self.now + link.latency.draw(self._network)
+                heappush(self._heap, (arrival, self._scheduled, self._deliver, message.receiver, message))
                 continue
             delays = link.arrivals(self._network)
             for delay in delays:

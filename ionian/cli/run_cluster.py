@@ -5,7 +5,7 @@ from __future__ import annotations
 import traceback
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -17,12 +17,12 @@ from rich.text import Text
 from conformance.judging.describe import capitalized, describe_fault, name_nodes
 from conformance.judging.views import describe_node
 from impl.raft import TraceLines
-from impl.simulation.cluster import PROTOCOLS
+from impl.simulation.cluster import PROTOCOLS, Cluster
 from impl.simulation.faults import Fault
 from impl.simulation.history import Operation as ClientOperation
 from impl.simulation.history import to_text
 from impl.simulation.latency import SECOND
-from impl.simulation.nemesis import KINDS, draw_cluster, draw_faults, draw_outage
+from impl.simulation.nemesis import KINDS, draw_changes, draw_cluster, draw_faults, draw_outage, with_leases
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import READS, Workload
 from ionian.cli.files import output_option, write_json
@@ -42,6 +42,10 @@ _PATIENCE = 10
 """Seconds of simulated time, or 1,000 ticks, after which clients must have been served. A correct cluster needs at most a fifth."""
 _MORE = 10
 """The next command suggests this many times the number of runs."""
+_MEMBERS = "members"
+_KINDS = (*KINDS, _MEMBERS)
+_SPARES = 2
+"""A run that changes the members has this many more nodes."""
 
 _OUTCOMES = {"ok": "answered", "fail": "refused", "unknown": "without an answer"}
 """The outcomes of operations, in words."""
@@ -57,6 +61,7 @@ class Run:
         result: The verdict on the clients' history; None if a node raised an error.
         error: That error.
         unserved_from: The time from which on the cluster has not served its clients, if it is stuck.
+        change_completed: False if it serves them, but is stuck in a change of members.
     """
 
     simulation: Simulation
@@ -64,11 +69,17 @@ class Run:
     result: Result | None = None
     error: Exception | None = None
     unserved_from: int | None = None
+    change_completed: bool = True
 
     @property
     def status(self) -> int:
         """The exit status."""
         return 1 if self.result is None or self.simulation.refused or self.unserved_from is not None else EXIT_STATUS[self.result.verdict]
+
+    @property
+    def has_leases(self) -> bool:
+        """Whether leaders answer reads by leases."""
+        return bool(self.simulation.cluster.settings.get("lease_ticks"))
 
     @property
     def outcomes(self) -> Counter[str]:
@@ -79,22 +90,25 @@ class Run:
         """The run as `--json` writes it."""
         if self.result is None:
             return {"seed": self.simulation.seed, "verdict": "diverges", "error": f"{type(self.error).__name__}: {self.error}"}
+        stuck = "clients are not served" if self.change_completed else "a change of members does not end"
         return {
             "seed": self.simulation.seed,
             **self.result.to_json(),
             "events": self.simulation.events,
             "refused": len(self.simulation.refused),
+            "changes_of_members": self.simulation.operator.completed,
+            "leases": self.has_leases,
             "operations": {name: self.outcomes[name] for name in _OUTCOMES.values()},
-            **({} if self.unserved_from is None else {"verdict": "diverges", "error": "clients are not served"}),
+            **({} if self.unserved_from is None else {"verdict": "diverges", "error": stuck}),
         }
 
 
 def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str, ...]:
     """Callback of `--faults`."""
-    names = {"all": tuple(KINDS), "none": ()}.get(value, tuple(value.split(",")))
+    names = {"all": _KINDS, "none": ()}.get(value, tuple(value.split(",")))
     for name in names:
-        if name not in KINDS:
-            raise click.BadParameter(f"unknown kind of fault `{name}`; write all, none, or some of {', '.join(KINDS)}", ctx, param)
+        if name not in _KINDS:
+            raise click.BadParameter(f"unknown kind of fault `{name}`; write all, none, or some of {', '.join(_KINDS)}", ctx, param)
     return names
 
 
@@ -104,7 +118,11 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
 @click.option("--seed", type=int, default=0, show_default=True, metavar="K", help="Seed of the first run. The same seed gives the same run.")
 @click.option("--runs", type=click.IntRange(min=1), default=1, show_default=True, metavar="N", help="Number of runs, each with the next seed.")
 @click.option("--seconds", type=click.IntRange(min=1), default=10, show_default=True, metavar="N", help="Simulated time of each run.")
-@click.option("--faults", callback=_kinds, default="all", show_default=True, metavar="KIND,...", help=f"all, none, or some of {', '.join(KINDS)}.")
+@click.option("--faults", callback=_kinds, default="all", show_default=True, metavar="KIND,...", help=f"all, none, or some of {', '.join(_KINDS)}.")
+@click.option("--leases/--no-leases", default=None, help="Read by leases, with drifting clocks (raft only). By default, every third seed does.")
+@click.option(
+    "--drift", type=click.IntRange(0, 99), metavar="PERCENT", help="Read by leases, and let clocks drift this far, even beyond what the nodes allow for."
+)
 @click.option("--model", type=click.Choice(list(MODELS)), default="register", show_default=True, help="What clients use: a register or a key-value store.")
 @click.option("--clients", type=click.IntRange(min=1), default=5, show_default=True, metavar="N", help="Number of clients.")
 @click.option("--full", is_flag=True, help="For a run that fails, also show the cluster's settings and all faults.")
@@ -117,7 +135,8 @@ def run_cluster(
     """Test a simulated cluster under faults.
 
     PROTOCOL is raft, multi-paxos or paxos: the code in impl/ that runs. Clients read and write while nodes crash, messages get
-    lost and disks are slow. Then two things are checked. Could the clients have seen the same with a single copy of the data?
+    lost, disks are slow, clocks drift and Raft's members change.
+    Then two things are checked. Could the clients have seen the same with a single copy of the data?
     And does the cluster serve them when the faults have ended, also while a minority of the nodes stays down?
 
     \b
@@ -131,12 +150,13 @@ def run_cluster(
         raise click.UsageError(f"--model {model}: paxos decides a single value; leave --model out", click.get_current_context())
     if trace_file is not None and protocol != "raft":
         raise click.UsageError(f"--trace: {protocol} writes no traces; only raft does", click.get_current_context())
+    _check_raft_options(protocol, asked["faults"], asked["leases"], asked["drift"])
     done: list[Run] = []
     traced: list[str] = []
     with live(console(stderr=True), Text, f"simulating seed {seed}") as progress:
         for of_run in range(seed, seed + runs):
             traced.clear()
-            last = _run(of_run, TraceLines(traced.append) if trace_file else None, protocol=protocol, model=model, **asked)
+            last = _run(of_run, traced if trace_file else None, protocol=protocol, model=model, **asked)
             done.append(last)
             progress(f"run {number(len(done))} of {number(runs)}")
             if last.status:
@@ -150,23 +170,72 @@ def run_cluster(
     return done[-1].status
 
 
-def _run(seed: int, tracer: TraceLines | None, *, protocol: str, nodes: int, seconds: int, faults: tuple[str, ...], model: str, clients: int) -> Run:
+def _check_raft_options(protocol: str, faults: tuple[str, ...], leases: bool | None, drift: int | None) -> None:
+    context = click.get_current_context()
+    if drift is not None and leases is False:
+        raise click.UsageError("--drift: only leases read clocks; leave --no-leases out", context)
+    if protocol == "raft":
+        return
+    if leases or drift is not None:
+        option = "--leases" if leases else "--drift"
+        raise click.UsageError(f"{option}: {protocol} has no leases; only raft does", context)
+    if _MEMBERS in faults and faults != _KINDS:
+        raise click.UsageError(f"--faults members: {protocol} has fixed members; use raft", context)
+
+
+def _raft_cluster(cluster: Cluster, seed: int, faults: tuple[str, ...], leases: bool | None, drift: int | None) -> Cluster:
+    """Add spare nodes and leases, if they are asked for. By default, seeds take turns."""
+    if _MEMBERS in faults and (faults != _KINDS or seed % 2 == 0):
+        cluster = replace(cluster, spares=_SPARES)
+    if drift is not None:
+        return replace(with_leases(seed, cluster), drift=drift / 100)
+    if leases or (leases is None and seed % 3 == 0):
+        return with_leases(seed, cluster)
+    return cluster
+
+
+def _run(
+    seed: int,
+    traced: list[str] | None,
+    *,
+    protocol: str,
+    nodes: int,
+    seconds: int,
+    faults: tuple[str, ...],
+    model: str,
+    clients: int,
+    leases: bool | None,
+    drift: int | None,
+) -> Run:
     """Simulate the run of a seed with its faults, let the cluster serve clients after them, and check the clients' history."""
     cluster, end = draw_cluster(seed, protocol, nodes), seconds * SECOND + 1
+    if protocol == "raft":
+        cluster = _raft_cluster(cluster, seed, faults, leases, drift)
     workload = Workload(object="decree" if protocol == "paxos" else model, clients=clients)
-    schedule = draw_faults(seed, cluster.ids, seconds * SECOND, faults)
-    if "crash" in faults:
-        schedule += draw_outage(seed, cluster.ids, end, (seconds + 2 * _PATIENCE) * SECOND)
+    schedule = list(draw_faults(seed, cluster.ids, seconds * SECOND, [kind for kind in faults if kind != _MEMBERS]))
+    if cluster.spares:
+        schedule += draw_changes(seed, cluster.ids, seconds * SECOND)
+        schedule.sort(key=lambda fault: fault.at)
+    tracer = None if traced is None else TraceLines(traced.append, cluster.ids)
     simulation = Simulation(cluster, workload, schedule, seed, tracer=tracer)
     try:
         simulation.run(end)
+        changed = simulation.completes_change(_PATIENCE * SECOND)
+        end = simulation.now
+        if changed and "crash" in faults:
+            for outage in draw_outage(seed, simulation.operator.goal.voters, end, end - 1 + 2 * _PATIENCE * SECOND):
+                schedule.append(outage)
+                simulation.inject(outage)
         served = simulation.serves_clients(_PATIENCE * SECOND)
         simulation.settle(workload.patience)
     except Exception as error:  # any exception of the implementation under test is a finding
         return Run(simulation, schedule, error=error)
     except KeyboardInterrupt:
         return Run(simulation, schedule, Result(_history(simulation), MODELS[model], "undecided", 0.0, stopped="interrupted"))
-    return Run(simulation, schedule, check_history(_history(simulation), MODELS[model]), unserved_from=None if served else end)
+    result = check_history(_history(simulation), MODELS[model])
+    if served and changed:
+        return Run(simulation, schedule, result)
+    return Run(simulation, schedule, result, unserved_from=end, change_completed=changed or not served)
 
 
 def _history(simulation: Simulation) -> History:
@@ -182,10 +251,12 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
     """The next useful command, with the options that repeat the present run."""
     context, last = click.get_current_context(), done[-1].simulation.seed
     again = ["ionian run", done[-1].simulation.cluster.protocol]
-    for option in ("nodes", "seconds", "faults", "model", "clients"):
+    for option in ("nodes", "seconds", "faults", "model", "clients", "drift"):
         if context.get_parameter_source(option) is ParameterSource.COMMANDLINE:
             value = context.params[option]
             again += [f"--{option}", (",".join(value) or "none") if option == "faults" else str(value)]
+    if context.params["leases"] is not None:
+        again.append("--leases" if context.params["leases"] else "--no-leases")
     if done[-1].status == 1:
         return f"{' '.join(again)} --seed {last} --full (the run again, with all faults)"
     if done[-1].status:
@@ -211,6 +282,10 @@ def _print(out: Console, done: Sequence[Run], full: bool, next_command: str) -> 
         out.print(verdict_line("linearizable", f"{counted(len(done), 'run')} of {name}: clients saw one consistent {title}"))
         nodes, faults = counted(last.simulation.cluster.nodes, "node"), counted(sum(len(run.faults) for run in done), "injected fault")
         put(out, f"covered: {nodes}, {faults}; afterwards, clients were served", 0)
+        if name == "raft":
+            changes = counted(sum(run.simulation.operator.completed for run in done), "completed change")
+            leases = counted(sum(run.has_leases for run in done), "run")
+            put(out, f"{changes} of members; {leases} with leases and drifting clocks", 2)
         put(out, _operations(done), 0)
     out.print(f"{'' if last.status else 'not covered: other seeds; '}next: {next_command}", soft_wrap=True)
 
@@ -242,10 +317,14 @@ def _print_finding(out: Console, run: Run, full: bool) -> None:
         out.print(verdict_line("diverges", f"{where}: a node sent an invalid message (seed {simulation.seed})"))
     elif run.unserved_from is not None and run.result is not None and run.result.verdict != "not_linearizable":
         _print_stuck(out, simulation, run.unserved_from)
-        out.print(verdict_line("diverges", f"{where} does not serve its clients (seed {simulation.seed})"))
+        duty = "serve its clients" if run.change_completed else "complete a change of members"
+        out.print(verdict_line("diverges", f"{where} does not {duty} (seed {simulation.seed})"))
     elif run.result is not None:
         if run.result.violation is not None and not full:
             _print_faults(out, run, simulation.history[run.result.violation.operation.line - 1])
+        drift, allowed = simulation.cluster.drift, simulation.cluster.settings.get("max_drift", 0)
+        if drift is not None and drift > allowed:
+            put(out, f"Clocks drift by up to {drift:.0%}, but the leases allow for {allowed:.0%} (max_drift).", 0)
         print_result(out, run.result)
 
 

@@ -65,7 +65,7 @@ def _print_costs(out: Console, study: Study) -> None:
     writes = {"write": best} if study.wait(best) == study.wait(worst) else {f"write, best place: {best}": best, f"write, worst place: {worst}": worst}
     costs = {name: [study.cost("raft", leader)] for name, leader in writes.items()}
     costs["read (ReadIndex)"] = [study.cost("read-index", leader) for leader in leaders]
-    costs["read with a leader lease *"] = [study.lease_cost(leader) for leader in leaders]
+    costs["read with a leader lease"] = [study.cost("lease-read", leader) for leader in leaders]
     costs["read at any node, may be stale *"] = [Cost(0, (0,) * (len(leaders) - 1))]
     elsewhere = [f"from another {_region(study)}"] if len(leaders) > 1 else []
     headers = (f"{len(study.deployment.places)} nodes, medians", "beside the leader", *elsewhere)
@@ -110,7 +110,11 @@ def print_study(out: Console, study: Study) -> None:
     places = ", ".join(f"{region} {count}" for region, count in study.homes.items())
     out.print()
     out.print(Text(f"{len(study.deployment.places)} nodes", style="bold") + Text(f"  {places}", style="not bold"), soft_wrap=True)
-    for title, headers, rows in (("Under a stable leader", _LED, _led(study)), ("Without a leader", _LEADERLESS, _leaderless(study))):
+    for title, headers, rows in (
+        ("Under a stable leader", _LED, _led(study)),
+        ("Without a leader", _LEADERLESS, _leaderless(study)),
+        ("Under a leader's lease", _LEASED, _leased(study)),
+    ):
         out.print()
         out.print(Text(title))
         _print_table(out, headers, rows)
@@ -122,6 +126,7 @@ _LED = (
     *("write\n\nmin", "\nRaft\np50", "\n\np99", "\nMulti-Paxos\np50", "\n\np99"),
     *("read by\nReadIndex\nmin", "\n\np50", "\n\np99"),
 )
+_LEASED = ("\nleader", "\nclient", "read\nmin", "\np50", "\np99")
 _LEADERLESS = ("\n\nclient", "write,\nSingle-Decree\nmin", "\n\np50", "\n\np99", "read by\na quorum\nmin", "\n\np50", "\n\np99")
 
 
@@ -142,6 +147,13 @@ def _led(study: Study) -> Iterator[tuple[str, ...]]:
         for client in sorted(regions, key=lambda region: region != leader):
             raft, multi_paxos, read_index = (study.find(method, client, leader) for method in ("raft", "multi-paxos", "read-index"))
             shown = _cells(study, raft) + _cells(study, multi_paxos)[1:] + _cells(study, read_index)
+            yield (leader if client == leader else "", client, *shown)
+
+
+def _leased(study: Study) -> Iterator[tuple[str, ...]]:
+    for leader in study.homes:
+        for client in sorted(study.homes, key=lambda region: region != leader):
+            shown = _cells(study, study.find("lease-read", client, leader))
             yield (leader if client == leader else "", client, *shown)
 
 

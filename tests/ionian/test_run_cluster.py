@@ -21,7 +21,9 @@ def _wide(monkeypatch):
 @pytest.mark.parametrize("command", [["raft", "--nodes", "5"], ["multi-paxos", "--model", "kv"], ["paxos"]])
 def test_a_correct_cluster(command, capsys):
     assert run(["run", *command, "--seconds", "2", "--runs", "2"]) == 0
-    verdict, covered, operations, following = capsys.readouterr().out.splitlines()
+    verdict, covered, *of_raft, operations, following = capsys.readouterr().out.splitlines()
+    features = r"  [1-9]\d* completed changes? of members; 1 run with leases and drifting clocks"
+    assert re.fullmatch(features if "raft" in command else "", "".join(of_raft))
     thing = "key-value store" if "kv" in command else "register"
     assert verdict == f"LINEARIZABLE  2 runs of {command[0]}: clients saw one consistent {thing}"
     assert re.fullmatch(r"covered: \d nodes, [\d,]+ injected faults; afterwards, clients were served", covered)
@@ -123,6 +125,9 @@ def test_a_cluster_that_serves_nobody(monkeypatch, capsys, tmp_path):
         (["zab"], "'zab' is not one of 'raft', 'multi-paxos', 'paxos'"),
         (["raft", "--faults", "crash,earthquake"], "unknown kind of fault `earthquake`; write all, none, or some of crash, torn-write, "),
         (["paxos", "--model", "kv"], "--model kv: paxos decides a single value"),
+        (["paxos", "--leases"], "--leases: paxos has no leases"),
+        (["multi-paxos", "--faults", "members"], "multi-paxos has fixed members"),
+        (["raft", "--drift", "5", "--no-leases"], "leave --no-leases out"),
     ],
 )
 def test_a_mistake_is_one_message(arguments, message, capsys):

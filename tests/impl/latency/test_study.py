@@ -72,7 +72,7 @@ def test_fsyncs_and_clients_add_what_they_add() -> None:
 def test_without_jitter_the_closed_form_is_measured(name: str, nodes: int, fsync: int) -> None:
     found = run_study(find_topology(name).without_jitter(), nodes, Settings(fsync, operations=3, crashes=1))
     regions = len(found.homes)
-    assert len(found.figures) == 3 * regions**2 + 2 * regions
+    assert len(found.figures) == 4 * regions**2 + 2 * regions
     for figure in found.figures:
         assert figure.p50 == figure.p99 == figure.minimum, figure
 
@@ -103,12 +103,13 @@ def test_heartbeats_do_not_enter(method: Method) -> None:
 @pytest.mark.parametrize("method", METHODS, ids=lambda m: m.name)
 def test_with_jitter_times_vary_and_none_is_below_the_closed_form(method: Method) -> None:
     deployment = Deployment.of(find_topology("three-zones"), 5)
-    times = measure(deployment, method, 0, 0, 0, 100, seed=3)
+    client = 1 if method.leases else 0  # a lease read at the leader sends no message
+    times = measure(deployment, method, 0, client, 0, 100, seed=3)
     assert len(times) == 100
     assert len(set(times)) > 50
-    assert min(times) >= method.minimum(deployment, 0, 0, 0)
-    assert times == measure(deployment, method, 0, 0, 0, 100, seed=3)
-    assert times != measure(deployment, method, 0, 0, 0, 100, seed=4)
+    assert min(times) >= method.minimum(deployment, 0, client, 0)
+    assert times == measure(deployment, method, 0, client, 0, 100, seed=3)
+    assert times != measure(deployment, method, 0, client, 0, 100, seed=4)
 
 
 def test_the_mean_delay_is_what_the_topology_says() -> None:
