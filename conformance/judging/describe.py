@@ -87,6 +87,9 @@ def _effect(fault: faults.Fault) -> str:
             return f"clock of n{host} {factor:g} times slower"
         case faults.Transfer(target=target):
             return f"leadership transferred to n{target}"
+        case faults.ChangeMembers(voters=voters, learners=learners):
+            also = f", with learners {node_names(learners)}" if learners else ""
+            return f"change to voters {node_names(voters)} requested{also}"
         case faults.Compact(host=host):
             return f"log of n{host} compacted"
         case _:

@@ -61,6 +61,8 @@ class MemoryDisk(Generic[Storage, Write]):
 
     def sync(self) -> None:
         """Finish all queued writes."""
+        if not self.unsynced:
+            return
         for write in self.unsynced:
             self._put(self.storage, write)
         self.unsynced = []

@@ -91,7 +91,7 @@ def test_json_has_all_figures(tmp_path: Path) -> None:
     found = figures(tmp_path / "f.json", "--topology", "three-zones", "--nodes", "3", "--nodes", "5", "--fsync", "0.5", *QUICK)
     settings = {"topology": "three-zones", "jitter": True, "fsync_ms": 0.5, "operations": 5, "seed": 1}
     assert {key: found[key] for key in settings} == settings
-    assert len(found["figures"]) == 2 * 33
+    assert len(found["figures"]) == 2 * 42
     first = found["figures"][0]
     assert first | {"p50_ms": 0, "p99_ms": 0} == {
         "nodes": 3,
@@ -109,6 +109,8 @@ def test_json_has_all_figures(tmp_path: Path) -> None:
     assert (three["nodes"], five["nodes"], three["leader"], three["fsyncs_per_write"], three["election_timeout_ms"]) == (3, 5, "zone-b", 1, 1000)
     assert three["writes_stop_without"] == []
     assert three["lease_read_computed_ms"] == {"beside_leader": 0, "elsewhere": [0.8, 1]}
+    assert three["lease_read_ms"]["beside_leader"] == 0
+    assert 0.8 < min(three["lease_read_ms"]["elsewhere"]) < min(three["read_index_ms"]["elsewhere"])
     assert 1.3 <= three["write_ms"]["beside_leader"] <= min(three["write_ms"]["elsewhere"])
     assert 0.8 <= three["read_index_ms"]["beside_leader"] <= min(three["read_index_ms"]["elsewhere"])
     assert 900 <= three["outage_ms"]["p50"] <= three["outage_ms"]["worst"]
@@ -119,6 +121,7 @@ def test_json_has_all_figures(tmp_path: Path) -> None:
         ("write", "paxos", True),
         ("read", "read-index", False),
         ("read", "quorum-read", True),
+        ("read", "lease-read", False),
     }
 
 
