@@ -55,7 +55,7 @@ class Cluster:
     @property
     def voters(self) -> tuple[int, ...]:
         """The hosts that are members at the beginning."""
-        return tuple(range(1, self.nodes + 1))
+        return self.ids[: self.nodes]
 
     def hosts(
         self,

@@ -8,8 +8,10 @@ from pathlib import Path
 import pytest
 
 import impl.raft
-from impl.raft import Entries, HardState, Role, StorageError, UsageError
+from impl.host.events import Read, Tick
+from impl.raft import ConfigError, Entries, HardState, MemoryStorage, Raft, Role, Snapshot, StorageError, UsageError
 from impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot, RequestVote, VoteReply
+from tests.impl.host.hosts import Hosts
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
 
 
@@ -293,3 +295,27 @@ def test_duty_10_a_restarted_node_begins_with_its_snapshot():
     c.storages[2].compact(2, b"a")
     c.restart(2)
     assert (c[2].commit_index, c[2].log.last_index, c[2].log.last_term) == (2, 2, 1)
+
+
+def test_duty_11_a_snapshot_without_the_members_is_refused():
+    c = Hosts()
+    c.change(1, (1, 2))
+    storage = c.hosts[1].disk.storage
+    with pytest.raises(StorageError, match="snapshot_data"):
+        storage.compact(3, b"state")
+    assert storage.first_index() == 1
+    storage.restore(Snapshot(3, 1, b"state"))  # as a storage would that checks nothing
+    with pytest.raises(StorageError, match="snapshot_data"):
+        c.do(Tick, 1)
+
+
+def test_duty_12_no_lease_works_without_the_present_time():
+    c = Hosts(lease_ticks=6)
+    with pytest.raises(ConfigError, match="need a clock"):
+        Raft(c[1].config, MemoryStorage(), lambda _: 0)
+    with pytest.raises(ValueError, match="time of each event"):
+        c.hosts[1].handle(Read(1, b"r"))
+    with pytest.raises(ValueError, match="time of each event"):
+        c.hosts[1].read(b"r")
+    with pytest.raises(ValueError, match="monotonic"):
+        c.hosts[1].handle(Tick(1, now=-1))

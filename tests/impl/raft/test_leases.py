@@ -2,8 +2,8 @@
 
 import pytest
 
-from impl.host.events import Deliver, Propose, Read, Tick, Transfer
-from impl.raft import Config, ConfigError, MemoryStorage, Raft, Role
+from impl.host.events import Deliver, Propose, Read, Transfer
+from impl.raft import Config, ConfigError, Role
 from impl.raft.messages import ReadReply
 from tests.impl.host.hosts import Hosts
 
@@ -99,17 +99,6 @@ def test_a_followers_read_needs_only_the_leader(c):
     c.do(Read, 2, b"r")
     c.do(Deliver, 1, *c.work(2))
     assert c.work(1) == [ReadReply(1, 1, 2, b"r", 1)]
-
-
-def test_no_lease_works_without_the_present_time(c):
-    with pytest.raises(ConfigError, match="need a clock"):
-        Raft(c[1].config, MemoryStorage(), lambda _: 0)
-    with pytest.raises(ValueError, match="time of each event"):
-        c.hosts[1].handle(Read(1, b"r"))
-    with pytest.raises(ValueError, match="time of each event"):
-        c.hosts[1].read(b"r")
-    with pytest.raises(ValueError, match="monotonic"):
-        c.hosts[1].handle(Tick(1, now=-1))
 
 
 @pytest.mark.parametrize(("name", "value"), [("lease_ticks", -1), ("max_drift", 5), ("max_drift", -0.1)])

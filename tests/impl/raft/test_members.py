@@ -4,8 +4,8 @@ from itertools import product
 
 import pytest
 
-from impl.host.events import ChangeMembers, Deliver, Propose, Read, Tick, Transfer
-from impl.raft import ChangeInProgress, Members, MessageError, NotLeader, Role, Snapshot, StorageError, UsageError, members_in
+from impl.host.events import ChangeMembers, Deliver, Propose, Read, Transfer
+from impl.raft import ChangeInProgress, Members, MessageError, NotLeader, Role, Snapshot, UsageError, members_in
 from impl.raft.members import MARK
 from impl.raft.messages import Proposal
 from impl.raft.quorum import Voters
@@ -192,18 +192,6 @@ def test_a_read_outlives_the_voters_of_its_beginning():
     c.until(lambda: c[1].commit_index == 2)
     c.away = {2, 3}
     assert c.reads_alone(1)
-
-
-def test_a_snapshot_without_the_members_is_refused():
-    c = Hosts()
-    c.change(1, (1, 2))
-    storage = c.hosts[1].disk.storage
-    with pytest.raises(StorageError, match="snapshot_data"):
-        storage.compact(3, b"state")
-    assert storage.first_index() == 1
-    storage.restore(Snapshot(3, 1, b"state"))  # as a storage would that checks nothing
-    with pytest.raises(StorageError, match="snapshot_data"):
-        c.do(Tick, 1)
 
 
 def test_no_command_and_no_state_is_taken_for_a_configuration():
