@@ -16,6 +16,7 @@ Also in this folder:
 
 - `voting.py`, `paxos.py`: the lemmas of Voting and Paxos.
 - `raft_logs.py`: Raft's lemmas about votes and logs.
+- `deployed_raft.py`, `any_raft.py`: the proofs of the specs that code and traces are compared with.
 - `ledger.py`, `study.py`, `examples.py`, `second_solver.py`: write the ledgers and the pages of this folder.
 """
 
@@ -26,20 +27,23 @@ import importlib
 from model_check.behaviour.specs import find_protocol
 from spec.language import Protocol, SpecError
 
-SHIPPED = {"paxos": "PaxosProof", "raft": "RaftProof", "voting": "VotingProof"}
-"""The shipped proofs: the module's name, and the class in it."""
+OF_THE_PAPERS = {"paxos": "PaxosProof", "raft": "RaftProof", "voting": "VotingProof"}
+"""The proofs that `README.md` and `examples.md` explain."""
+
+SHIPPED = OF_THE_PAPERS | {"deployed-raft": "DeployedRaftProof", "any-raft": "AnyRaftProof"}
+"""The shipped proofs: the spec's name, and the class in the module of that name."""
 
 
 def shipped_proof(name: str) -> type[Protocol]:
     """The protocol, with its lemmas, of a shipped proof; KeyError for another name."""
-    found: type[Protocol] = getattr(importlib.import_module(f"proofs.{name}"), SHIPPED[name])
+    found: type[Protocol] = getattr(importlib.import_module(f"proofs.{name.replace('-', '_')}"), SHIPPED[name])
     return found
 
 
 def find_proof(reference: str) -> type[Protocol]:
     """The protocol with its lemmas that SPEC names."""
-    if reference in SHIPPED:
-        return shipped_proof(reference)
+    if (name := reference.replace("_", "-")) in SHIPPED:
+        return shipped_proof(name)
     if reference.rpartition(":")[0].endswith(".py") or reference.endswith(".py"):
         return find_protocol(reference)
     raise SpecError(f"unknown proof `{reference}`: write {', '.join(SHIPPED)}, or path/to/file.py:ClassName")

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from model_check.bounded.counterexample import InductionSteps
 from model_check.prove.finite_models import SLOTS, sizes_of_clusters
-from proofs import SHIPPED, shipped_proof
+from proofs import OF_THE_PAPERS, shipped_proof
 from spec.language import IonianError, Protocol, Scope, State, Step
 
 PAGE = Path(__file__).with_name("examples.md")
@@ -72,7 +72,7 @@ def _example(cluster: Protocol, action: str) -> tuple[State, Step, State] | None
 def main() -> None:
     """Write the page."""
     parts = [_OPENING]
-    for name in SHIPPED:
+    for name in OF_THE_PAPERS:
         protocol = shipped_proof(name)
         parts += [f"## {protocol.ir.name}\n", *(example.page() for example in examples(protocol))]
     PAGE.write_text("\n".join(parts), encoding="utf-8")

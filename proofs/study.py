@@ -16,12 +16,12 @@ from model_check.prove.graph import Graph, proof_graph, to_svg
 from model_check.prove.ledger import ledger_of, read_ledger
 from model_check.prove.obligations import IMPLICATION, Obligation
 from model_check.prove.prover import Support
-from proofs import SHIPPED, shipped_proof
+from proofs import OF_THE_PAPERS, shipped_proof
 from spec.language import IonianError, Protocol
 
 HERE = Path(__file__).parent
 README, PICTURE = HERE / "README.md", HERE / "raft.svg"
-PROOFS: dict[str, type[Protocol]] = {name: shipped_proof(name) for name in SHIPPED}
+PROOFS: dict[str, type[Protocol]] = {name: shipped_proof(name) for name in OF_THE_PAPERS}
 BEGIN, END = "<!-- from the code and the ledger -->", "<!-- end -->"
 
 _HEADING = re.compile(rf"^### `(\w+)`\n\n(?:{BEGIN}\n.*?{END}\n\n)?", flags=re.MULTILINE | re.DOTALL)

@@ -4,8 +4,15 @@ Read them in this order. Each *refines* the one above it in its line: every step
 
 - One value: `consensus`, `voting`, `paxos`.
 - A log: `consensus_log`, `multi_paxos`.
-- Raft: `replicated_log`, `raft`. `deployed_raft` adds what implementations do beyond Figure 2, and `etcd_raft` is Raft as
-  etcd's library runs it.
+- Raft: `replicated_log`, `raft`.
+
+Three Rafts form a ladder. Each has all steps of the one above it, and `ionian prove` proves each.
+
+| spec | its question |
+|---|---|
+| `raft` | What does Figure 2 say? |
+| `deployed_raft` | What does `impl/raft` add? |
+| `any_raft` | What else may a correct Raft do? |
 
 A network is a set of messages that only grows. Any message may arrive late, several times, in any order, or never.
 
@@ -13,7 +20,7 @@ A network is a set of messages that only grows. Any message may arrive late, sev
 
 Also in this folder:
 
-- `any_raft.py`: what correct Rafts may do beyond Figure 2.
+- `etcd_raft/`: Raft as etcd's library runs it; checked, not proved.
 - `elections.py`, `proposers.py`: liveness of Raft and of Paxos.
 - `language/`: the spec language.
 """

@@ -19,10 +19,11 @@ GROUPS = {
         "raft": "Raft, as in Figure 2",
         "paxos": "Single-Decree Paxos",
     },
-    "Closer to real systems": {
-        "multi-paxos": "Paxos for a whole log",
-        "deployed-raft": "Raft with snapshots",
+    "Closer to real systems; raft < deployed-raft < any-raft are all proved": {
+        "deployed-raft": "raft + what impl/raft adds",
+        "any-raft": "... + what other Rafts do",
         "etcd-raft": "Raft as in etcd's library",
+        "multi-paxos": "Paxos for a whole log",
     },
     "Simpler specs, which the others refine": {
         "consensus": "one value is chosen",

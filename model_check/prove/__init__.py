@@ -14,7 +14,7 @@ must be said about variables that do not change.
 every path, these must contradict each other: the axioms, the path, lemmas before the step, and the negated lemma after it. A
 theorem is a property that follows from the lemmas in the same state, and from earlier theorems; it has one obligation. Only
 `unsat` discharges an obligation. `sat` counts only if all lemmas were assumed. It is then a counterexample to induction, and
-the proof is open, as it is after `unknown`.
+the proof is open, as it is after `unknown`. If an action writes nothing that a lemma reads, no solver is asked.
 
 **Definedness** (`definedness.py`). In first-order logic every term has a value, even the entry past the end of a log. So one
 more obligation for each action, and one for properties and mappings, shows that every expression has a value wherever CPython
@@ -33,7 +33,7 @@ what served before, then the lemma alone, then the lemmas that share most symbol
 action other paths, it tries what served any of the old ones.
 
 **Ledger** (`ledger.py`). The file beside a proof records the lemmas that discharged each obligation, the time, the solver and
-the seed. It only decides what is tried first. A wrong ledger costs time; it cannot prove anything.
+the seed. It only decides what is tried first. A wrong ledger costs time; it cannot prove anything. A subclass inherits it.
 
 **Same answer every time.** A query has the same names whenever it is built, and a solver of its own. So the answer does not
 depend on earlier queries or on the number of processes. Time limits are counted in Z3's own steps, 4 million for a second, so

@@ -13,7 +13,7 @@ from typing import Any
 
 import z3
 
-from model_check.prove.obligations import Obligation
+from model_check.prove.obligations import Obligation, obligations_of
 from model_check.prove.prover import Discharge
 from spec.language import IonianError, Protocol
 
@@ -29,7 +29,20 @@ def ledger_of(protocol: type[Protocol]) -> Path:
 
 
 def read_ledger(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
-    """Read the hints of a proof's ledger; empty if this protocol has none. Raises IonianError if the file is damaged."""
+    """The hints of a proof's ledger, and those that it inherits. Raises IonianError if a file is damaged."""
+    return inherited_hints(protocol) | _own_hints(protocol)
+
+
+def inherited_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
+    """The hints of the nearest base class with a ledger, for obligations that the proof still has."""
+    for base in protocol.__mro__[1:]:
+        if issubclass(base, Protocol) and base is not Protocol and (own := _own_hints(base)):
+            hints = inherited_hints(base) | own
+            return {o: hints[o] for o in obligations_of(protocol) if o in hints}
+    return {}
+
+
+def _own_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
     path = ledger_of(protocol)
     if not path.is_file():
         return {}

@@ -62,6 +62,16 @@ def obligations_of(protocol: type[Protocol]) -> list[Obligation]:
     return found + [Obligation(IMPLICATION, name) for name in (*protocol.theorems, *_defined(*_of_one_state(protocol.ir)))]
 
 
+def untouched(protocol: type[Protocol]) -> frozenset[Obligation]:
+    """The obligations that need no solver: the action writes nothing that the lemma reads."""
+    writes = {action.name: ir.written(action) for action in protocol.ir.actions}
+    found = set()
+    for lemma in protocol.ir.of_kind("invariant"):
+        reads = {node.variable for node in ir.walk(lemma.body) if isinstance(node, ir.Read)}
+        found |= {Obligation(name, lemma.name) for name in writes if not reads & writes[name]}
+    return frozenset(found)
+
+
 def _of_one_state(protocol: ir.ProtocolIR, about: frozenset[str] | None = None) -> list[ir.Expr]:
     """The expressions of invariants and refinement mappings: of all, or of the named ones."""
     found = [(p.name, p.body) for p in protocol.of_kind("invariant")]
@@ -81,6 +91,7 @@ class Encoding:
         refuse_unknown(protocol.ir)
         self.ir = protocol.ir
         self.obligations = obligations_of(protocol)
+        self.untouched = untouched(protocol)
         self.universe = Universe(self.ir, protocol.order)
         self.signature = Signature(self.universe)
         self.formulas = Formulas(self.universe, self.signature, without)

@@ -94,6 +94,9 @@ class Prover:
         If the first quick queries fail, the small clusters are searched next. Only then does the solver get its full time.
         """
         began = time.perf_counter()
+        if obligation in self.encoding.untouched:
+            paths, _ = self.encoding.paths(obligation.action)
+            return Discharge(obligation, "unsat", 0.0, ((obligation.lemma,),) * len(paths))
         queries = self.encoding.queries(obligation)
         used: list[Support] = []
         looked = False

@@ -6,19 +6,19 @@ import re
 
 import pytest
 
-from proofs import SHIPPED, shipped_proof
+from proofs import OF_THE_PAPERS, shipped_proof
 from proofs.examples import PAGE, examples
 from proofs.paxos import PaxosProof
 from spec.language import IonianError, Protocol, lemma
 
 
 def test_the_page_has_each_action_of_each_proof() -> None:
-    for part, protocol in zip(re.split(r"^## ", PAGE.read_text(), flags=re.MULTILINE)[1:], map(shipped_proof, SHIPPED), strict=True):
+    for part, protocol in zip(re.split(r"^## ", PAGE.read_text(), flags=re.MULTILINE)[1:], map(shipped_proof, OF_THE_PAPERS), strict=True):
         assert part.startswith(protocol.ir.name)
         assert sorted(re.findall(r"^### `(\w+)`$", part, flags=re.MULTILINE)) == sorted(a.name for a in protocol.ir.actions)
 
 
-@pytest.mark.parametrize("name", [pytest.param(n, marks=pytest.mark.long if n == "raft" else ()) for n in SHIPPED])
+@pytest.mark.parametrize("name", [pytest.param(n, marks=pytest.mark.long if n == "raft" else ()) for n in OF_THE_PAPERS])
 def test_each_action_is_taken_where_all_lemmas_hold(name: str) -> None:
     protocol = shipped_proof(name)
     found = list(examples(protocol))

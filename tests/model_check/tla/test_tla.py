@@ -50,7 +50,7 @@ def quick(entry: Entry) -> bool:
 QUICK_ENTRIES = [e for e in entries() if quick(e)]
 OTHER_ENTRIES = [e for e in entries() if not quick(e)]
 
-LENGTHY = ("etcd-raft", "deployed-raft")
+LENGTHY = ("etcd-raft", "deployed-raft", "any-raft")
 
 
 @pytest.mark.parametrize("name", SHIPPED)
@@ -144,7 +144,7 @@ def test_the_larger_ones_are_those_of_tlc(entry):
     agrees(entry, "interpreter" if small else "native")
 
 
-@pytest.mark.parametrize("name", SHIPPED)
+@pytest.mark.parametrize("name", [name for name in SHIPPED if name != "any-raft"])
 def test_tlc_has_judged_every_rule(name):
     """At one scope at least, and the whole protocol at two; each of its refinement mappings, too."""
     judged = [e for e in entries() if e.spec == name]

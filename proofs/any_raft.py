@@ -1,0 +1,26 @@
+"""Why AnyRaft is safe: its further steps preserve the lemmas of DeployedRaft."""
+
+from __future__ import annotations
+
+from proofs.deployed_raft import DeployedRaftProof
+from proofs.raft_history import Vote
+from spec.any_raft import AnyRaft
+from spec.language import action
+from spec.raft import Node
+from spec.replicated_log import Index
+
+
+class AnyRaftProof(DeployedRaftProof, AnyRaft):
+    """AnyRaft with the history variables and lemmas of DeployedRaft."""
+
+    @action
+    def vote_for_itself(self, n: Node) -> None:
+        """This is a vote."""
+        super().vote_for_itself(n)
+        self.votes |= {Vote(self.current_term[n], n, n)}
+
+    @action
+    def share_snapshot(self, n: Node, last: Index) -> None:
+        """The snapshot is a part of the log of the node's term."""
+        super().share_snapshot(n, last)
+        self.pass_on(n, last)
