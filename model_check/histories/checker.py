@@ -13,7 +13,8 @@ from model_check.histories.explain import NonLinearizable, explain
 from model_check.histories.first_value import FirstValue, observed_first_value, possible_models
 from model_check.histories.history import History, Operation, Value
 from model_check.histories.models import REFUSED, Model
-from model_check.histories.search import Search, Stuck, Timeout
+from model_check.histories.search import Stuck, Timeout
+from model_check.histories.timeouts import decide
 from spec.language import IonianError
 
 Verdict = Literal["linearizable", "not_linearizable", "undecided"]
@@ -66,7 +67,7 @@ def check_history(history: History, model: Model, timeout: float | None = None, 
         for operations in sorted(_by_key(history.operations).values(), key=len):
             stuck: list[tuple[Model, Stuck]] = []
             for start in possible_models(operations, model) if existing_data else [model]:
-                found = Search(operations, start).run(deadline)
+                found = decide(operations, start, deadline)
                 if not isinstance(found, Stuck):
                     confirm(found, operations, start)
                     first_values += observed_first_value(found, start, model.initial)

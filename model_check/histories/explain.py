@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from model_check.histories.history import Operation
 from model_check.histories.models import Model
 from model_check.histories.search import OutOfSteps, Search, Stuck
+from model_check.histories.timeouts import decide
 
 _STEPS = 20_000
 """The number of search steps that may be spent on finding further orders."""
@@ -34,10 +35,11 @@ def explain(operations: Sequence[Operation], model: Model, stuck: Stuck, deadlin
     """
     returns = sorted(sorted((o for o in operations if o.outcome == "ok"), key=lambda o: o.invoked), key=lambda o: o.end)
     # Every prefix of a linearizable history is linearizable. The search looks ahead, so it may give up early, but never late.
-    good, bad = stuck.returns, len(returns)
+    good, bad, stride = stuck.returns, len(returns), 1
     while bad - good > 1:
-        middle = (good + bad) // 2
-        if isinstance(Search(_prefix(operations, returns[:middle]), model).run(deadline), Stuck):
+        middle = min(good + stride, (good + bad) // 2)  # mostly, the very next response is the one
+        stride *= 4
+        if isinstance(decide(_prefix(operations, returns[:middle]), model, deadline), Stuck):
             bad = middle
         else:
             good = middle
@@ -47,7 +49,7 @@ def explain(operations: Sequence[Operation], model: Model, stuck: Stuck, deadlin
     except OutOfSteps:
         orders = ()
     if not orders:
-        before = Search(_prefix(operations, returns[:good]), model).run(deadline)
+        before = decide(_prefix(operations, returns[:good]), model, deadline)
         orders = () if isinstance(before, Stuck) else (before,)
     return NonLinearizable(model, returns[good], orders)
 

@@ -35,7 +35,7 @@ from model_check.histories.needs import Needs, update_of
 
 _DEAD_ENDS = 8
 _STEPS_BETWEEN_LOOKS_AT_THE_CLOCK = 256
-_REFUSED = -1
+NO_STATE = -1
 
 
 class Timeout(Exception):
@@ -140,12 +140,12 @@ class Search:
         return number
 
     def _step(self, state: int, operation: int) -> int:
-        """The state after an operation, or _REFUSED."""
+        """The state after an operation, or NO_STATE."""
         kind = self._kind[operation]
         found = self._successors[state].get(kind)
         if found is None:
             after = self.model.apply(self._states[state], self.operations[operation])
-            found = self._successors[state][kind] = _REFUSED if after is REFUSED else self._number(after)
+            found = self._successors[state][kind] = NO_STATE if after is REFUSED else self._number(after)
         return found
 
     def run(self, deadline: float = math.inf, steps: float = math.inf) -> list[Operation] | Stuck:
@@ -171,7 +171,7 @@ class Search:
                     self._note_dead_end(state, stack)
             while not options:
                 if not stack:
-                    return self._stuck()
+                    return self.stuck()
                 frame = stack.pop()
                 low, window, unknowns, state, options = frame.low, frame.window, frame.unknowns, frame.state, frame.rest
                 calls.restore(frame.placed)
@@ -213,7 +213,7 @@ class Search:
                 if after != state and self._kind[operation] not in kinds_of_unknown:
                     kinds_of_unknown.add(self._kind[operation])
                     options.append(_Option(self._urgency[operation], operation, after))
-            elif after != _REFUSED:
+            elif after != NO_STATE:
                 option = _Option(self._urgency[operation], operation, after)
                 if self._only_observes[operation]:
                     return [option]
@@ -262,9 +262,10 @@ class Search:
         if reached == self._furthest and state not in self._dead_ends and len(self._dead_ends) < _DEAD_ENDS:
             self._dead_ends[state] = [frame.placed for frame in stack]
 
-    def _stuck(self) -> Stuck:
+    def stuck(self) -> Stuck:
+        """How far the search has got."""
         orders = [[self.operations[i] for i in order] for order in self._dead_ends.values()]
-        return Stuck(self._furthest, orders)
+        return Stuck(max(self._furthest, 0), orders)
 
 
 class _Links:
