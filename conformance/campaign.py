@@ -10,14 +10,17 @@ from typing import Final
 
 from conformance.explaining.reason import reason_of
 from conformance.explaining.shorten import shorten
+from conformance.judging.safety import MONITORED, NOT_SEEN
 from conformance.judging.violation import RefinementViolation
 from conformance.making.outcome import Failure
-from conformance.making.runs import Runs
+from conformance.making.runs import UNDECIDED, Runs
 from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
 from conformance.own_raft.runs import runs_of
 from conformance.paxos.scenarios import RUNS as PAXOS
 from conformance.raft.scenarios import RUNS as RAFT
+from model_check.behaviour.gate import Grounds, objection
 from model_check.behaviour.progress import doing
+from model_check.traces.monitor.rules import PROPERTIES
 from spec.language.errors import IonianError
 
 IMPLEMENTATIONS: Final[dict[str, Runs]] = {runs.name: runs for runs in (RAFT, PAXOS, MULTI_PAXOS)}
@@ -80,7 +83,13 @@ class Campaign:
         """The verdict so far."""
         if self.failure is not None:
             return "diverges"
-        return "inconclusive" if self.stopped else "conforms"
+        return "inconclusive" if self.stopped or self.objection else "conforms"
+
+    @property
+    def objection(self) -> str:
+        """Why runs without a failure do not conform; empty if they do."""
+        judged = self.runs if self.events else 0
+        return objection(Grounds(judged=judged, unit="run", checked=(self.spec_file,), unjudged=self.covered[UNDECIDED]))
 
     def go(self, seeds: Iterable[int]) -> None:
         """Run the seeds in order, up to the first failure or until interrupted."""
@@ -121,6 +130,10 @@ class Campaign:
             "kinds_of_steps": self.step_kinds,
             "seconds": round(self.seconds, 3),
         }
+        if self.covered[MONITORED]:
+            found["monitor"] = {"checked": list(PROPERTIES.values()), "runs": self.covered[MONITORED], "not_seen": list(NOT_SEEN)}
+        if self.failure is None and self.objection:
+            found["objection"] = self.objection
         if self.failure is not None:
             error = self.failure.error
             found["seed"] = self.seed

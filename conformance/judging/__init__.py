@@ -17,6 +17,8 @@ check it.
 **Reads** (`reads.py`). The index at which a read is answered covers everything that was committed
 when the read arrived (Raft: dissertation, section 6.4; Multi-Paxos: `impl/multi_paxos/reads.py`).
 
+**The safety monitor** (`safety.py`) is the second witness for Raft. It reads the nodes alone.
+
 **Progress** (`progress.py`). At the end of most runs, the faults stop, except a few. A cluster that
 then does not serve its clients is stuck. This test stands in for liveness properties.
 `driven.py` lists what it needs of a cluster.

@@ -15,7 +15,7 @@ from model_check.traces.monitor.logs import Prefix
 from model_check.traces.monitor.rules import Claim, Monitor
 from model_check.traces.reasons import Reason
 
-MONITORED = "monitored states"
+MONITORED = "monitored runs"
 """Counted in `Outcome.covered`."""
 NOT_SEEN = ("messages", "the commands in snapshots")
 

@@ -13,6 +13,7 @@ import re
 from collections.abc import Mapping
 
 from conformance.judging.describe import describe_event
+from conformance.judging.safety import MONITORED, NodeFacts, Safety
 from conformance.judging.violation import RefinementViolation
 from conformance.own_raft.host import Host
 from impl.host import events
@@ -33,6 +34,7 @@ class Checker:
         self.trace = TraceChecker(hosts[1].header)
         self.steps, self.run = self.trace.steps, self.trace.steps.run
         self.events = 0
+        self.safety = Safety()
         self._logs: dict[int, list[ShownEntry]] = {n: [] for n in hosts}
         """The nodes' logs after their last events."""
         self._entries: dict[int, list[Entry]] = {n: [] for n in hosts}
@@ -49,8 +51,8 @@ class Checker:
             self._follow(event)
 
     def covered(self) -> tuple[str, ...]:
-        """There are no optional checks."""
-        return ()
+        """The safety monitor has seen the run."""
+        return (MONITORED,)
 
     def _follow(self, event: events.Event) -> None:
         host, mark = self.hosts[event.host], self.run.mark()
@@ -72,6 +74,12 @@ class Checker:
             changes = [f"{host.name} before: {state}"]
             raise RefinementViolation(self.events, describe_event(event), changes, reason=reason) from None
         self._logs[event.host], self._commits[event.host] = log, shown.commit_index
+        known = self.safety.commit_index(host.name)
+        self.safety.see_state(host.name, NodeFacts(shown.term, shown.role == "leader", len(log), shown.last_log_term, shown.commit_index))
+        if known < shown.commit_index:
+            self.safety.see_committed(host.name, known + 1, log[known : shown.commit_index])
+        if self.safety.is_broken:
+            raise self.safety.violation(self.events, event)
 
     # --- The state of a node
 

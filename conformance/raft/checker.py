@@ -9,6 +9,7 @@ from typing import Any
 from conformance.judging.checker import HUGE, RefinementChecker, WrongEvent
 from conformance.judging.describe import describe_event
 from conformance.judging.reads import Reads
+from conformance.judging.safety import MONITORED, NodeFacts, Safety
 from conformance.judging.search import Candidates
 from conformance.judging.violation import Difference, RefinementViolation, sent_before_written
 from conformance.raft.beliefs import Belief, Beliefs
@@ -72,6 +73,7 @@ class Checker(RefinementChecker):
         self.reads = Reads(hosts, lambda some: 2 * len(some) > len(hosts))
         self.beliefs = Beliefs(self.run)
         self._timers = {n: _timer(host) for n, host in hosts.items()}
+        self.safety = Safety()
         self._empty = 0
         self._tracked = {n: TrackedNode(s, s.view) for n, s in self.nodes.items()}
         self._handlers: dict[type, Callable[[TrackedNode, Any], None]] = {
@@ -94,10 +96,13 @@ class Checker(RefinementChecker):
             self._handlers.get(type(event), self._queue)(tracked, event)
         except WrongEvent as error:
             raise self._broken_rule(tracked, event, error) from None
+        if self.safety.is_broken:
+            self._explain(tracked, tracked.writing + tracked.pending)  # the spec may know the cause
+            raise self.safety.violation(self.events, event)
 
     def covered(self) -> set[str]:
-        """The kinds of beliefs that were compared."""
-        return self.beliefs.shown
+        """The kinds of beliefs that were compared, and the monitor."""
+        return self.beliefs.shown | {MONITORED}
 
     def abstract_state(self) -> Hashable:
         """For each node: whether it leads, the ranks of its log by last term and by length, and whether its log conflicts with the most recent one."""
@@ -118,6 +123,8 @@ class Checker(RefinementChecker):
         node = _node(t.state.host)
         view = view_of(node)
         changed = view != t.view
+        if changed:
+            self._show_to_monitor(event.host, node, view)
         self._timers[event.host].observe(event)
         if type(event) is events.Deliver:
             self.beliefs.receive(event.message)
@@ -131,6 +138,14 @@ class Checker(RefinementChecker):
             appended = _entries(node, t.view.last_index + 1, view.last_index)
         t.pending.append(NodeEvent(self.events, event, view, changed, appended, new_belief))
         t.view = view
+
+    def _show_to_monitor(self, n: int, node: Raft, view: View) -> None:
+        name = f"n{n}"
+        known, last = self.safety.commit_index(name), min(view.commit_index, view.last_index)
+        self.safety.see_state(name, NodeFacts(view.current_term, view.role is Role.LEADER, view.last_index, view.last_term, view.commit_index))
+        if known < last and (first := max(known + 1, node.log.first_index())) <= last:
+            entries = _entries(node, first, last)
+            self.safety.see_committed(name, first, zip(entries.terms, entries.commands, strict=True))
 
     def _read(self, t: TrackedNode, event: events.Read) -> None:
         self.reads.asked(event.context, len(self.run.peek("committed")))
@@ -199,6 +214,7 @@ class Checker(RefinementChecker):
     def _restart(self, t: TrackedNode, event: events.Restart) -> None:
         """The node starts from its disk."""
         t.view = t.state.view = view_of(_node(t.state.host))
+        self._show_to_monitor(event.host, _node(t.state.host), t.view)
         self._timers[event.host] = _timer(t.state.host)
         self._compare(t, self._begin(), event, [])
 

@@ -28,6 +28,9 @@ class RaftLog(Protocol):
     last_index: int
     last_term: int
 
+    def first_index(self) -> int:
+        """The index of the first entry that no snapshot has replaced."""
+
     def entries(self, first: int, last: int, max_bytes: int) -> Entries:
         """The entries from `first` on, at most up to `last`, and at least one."""
 

@@ -13,6 +13,7 @@ from rich.text import Text
 
 from conformance.campaign import IMPLEMENTATIONS, MIX, Campaign, find_implementation
 from conformance.judging.progress import Stuck
+from conformance.judging.safety import MONITORED, NOT_SEEN
 from conformance.judging.violation import BrokenDuty, RefinementViolation
 from conformance.making.runs import GUIDED, ROUTED, SCRIPTED, UNDECIDED
 from ionian.cli.common import stats_option
@@ -75,7 +76,7 @@ def refine_impl(
     ionian refine impl raft                          about a minute
     ionian refine impl raft --seeds 1000 --nodes 5   more runs, all with 5 nodes
 
-    Exit status: 0 conforms, 1 diverges, 2 usage error, 3 interrupted.
+    Exit status: 0 conforms, 1 diverges, 2 usage error, 3 interrupted, or a run got no verdict.
     """  # noqa: D301  # \b is for click
     context = click.get_current_context()
     if seed is not None and context.get_parameter_source("seeds") is ParameterSource.COMMANDLINE:
@@ -107,6 +108,9 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
     runs = counted(campaign.runs, "run")
     if campaign.stopped:
         out.print(verdict_line(campaign.verdict, f"{campaign.stopped} after {runs}; these match the spec"))
+    elif campaign.objection:
+        put(out, f"{runs} match the spec. But the nodes must also serve clients, and that could not be checked in all.", 0)
+        out.print(verdict_line(campaign.verdict, campaign.objection))
     else:
         out.print(verdict_line(campaign.verdict, f"{runs} match{'es' if campaign.runs == 1 else ''} the spec"))
     put(out, f"covered: {campaign.subject.place} against {campaign.spec_file}, {counted(campaign.events, 'event')}, {duration(campaign.seconds)}", 0)
@@ -117,6 +121,8 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         put(out, f"rarest situations: {', '.join(f'{_words(name)} {times}' for name, times in rarest)}", 2)
     if kinds := [f"{number(campaign.covered[kind])} {kind}" for kind in (SCRIPTED, GUIDED, ROUTED) if campaign.covered[kind]]:
         put(out, f"including {listed(kinds)}", 2)
+    if campaign.covered[MONITORED]:
+        put(out, f"monitor: all states are safe; not seen: {', '.join(NOT_SEEN)}", 2)
     put(out, f"not covered: {'; '.join(_gaps(campaign))}", 0)
     put(out, f"next: {_command(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}", 0)
 

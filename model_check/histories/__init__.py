@@ -15,6 +15,7 @@ Also in this folder:
 - `history.py`: operations with their times.
 - `times.py`: reads times without rounding.
 - `checker.py`: checks key by key, within a time limit.
+- `timeouts.py`: refutes histories with many unknown outcomes.
 - `first_value.py`: the value of a key before its history.
 - `edn.py`: reads the notation of Jepsen.
 """

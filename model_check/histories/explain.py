@@ -13,6 +13,8 @@ from model_check.histories.timeouts import decide
 
 _STEPS = 20_000
 """The number of search steps that may be spent on finding further orders."""
+_MANY_UNKNOWN = 25
+"""With so many operations of unknown outcome, that search rarely ends."""
 
 
 @dataclass(frozen=True)
@@ -43,8 +45,9 @@ def explain(operations: Sequence[Operation], model: Model, stuck: Stuck, deadlin
             bad = middle
         else:
             good = middle
+    steps = _STEPS if sum(o.outcome == "unknown" for o in operations) < _MANY_UNKNOWN else _STEPS // 10
     try:
-        last = Search(_prefix(operations, returns[:bad]), model, ahead=False).run(deadline, _STEPS)
+        last = Search(_prefix(operations, returns[:bad]), model, ahead=False).run(deadline, steps)
         orders = last.orders if isinstance(last, Stuck) and last.returns == good else ()
     except OutOfSteps:
         orders = ()

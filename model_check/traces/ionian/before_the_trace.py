@@ -82,7 +82,7 @@ class Past:
     def has_made(self, m: Message) -> bool:
         """Whether a message may be from before its sender's first line. If so, that binds later ones."""
         disk = self.given.get(m.source)
-        if disk is None or not disk.may_have_sent(m):
+        if disk is None or not (disk.may_have_sent(m) or self._is_outdated(disk, m)):
             return False
         receiver = (self._at_start.get(m.source) or self._states())[m.target]
         match m.kind, m.said:
@@ -94,6 +94,12 @@ class Past:
             case "append_reply", (True, index) if index > 0:
                 return self._has_held(disk, m, index, receiver)
         return True
+
+    def _is_outdated(self, disk: GivenDisk, m: Message) -> bool:
+        """Whether the sender's log may have changed since, and the receiver must ignore the message."""
+        own = disk.state
+        has_moved_on = m.term < own.term or (m.term, m.source, "follower") == (own.term, own.voted_for, own.role)
+        return has_moved_on and m.term < self.steps.state_of(self.steps.nodes[m.target]).term
 
     def _has_held(self, disk: GivenDisk, m: Message, index: int, leader_then: Shown) -> bool:
         """Whether the sender of an acknowledgement may have held the leader's entries."""

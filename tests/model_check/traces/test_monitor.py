@@ -16,7 +16,7 @@ from tests.model_check.traces.falsified_traces import read_lines, write_lines
 from tests.model_check.traces.ionian_traces import HEADER, LOGGED, STARTS, checked, message, receive, send, start, step
 from tests.model_check.traces.random_traces import ETCD, monitor_alone, outcome_of, validator_alone
 
-CASES = Path(__file__).parent / "cases"
+CASES = Path(__file__).parents[2] / "verdicts" / "cases"
 LEADER, ENTRY, COMPLETE = PROPERTIES.values()
 FAULTS = {
     "members_grow": (22, {COMPLETE: 24, LEADER: 30, ENTRY: 31}),
@@ -140,6 +140,11 @@ def test_a_first_leader_may_lose_only_what_the_others_hold_without_it(last_of_c)
     lines = case("restart_loses_commit")[:5]
     lines[3]["last_log_index"] = last_of_c
     assert (validator_alone(lines) is None) == (last_of_c == 2)
+
+
+def test_an_outdated_message_may_have_entries_that_its_sender_has_lost():
+    late = receive(append("b", "a", 1, 0, 0, [1]), term=2)
+    assert validator_alone([HEADER, start("a", term=2), start("b", term=1, voted_for="b"), late]) is None
 
 
 def test_a_crash_does_not_undo_an_election():
