@@ -12,6 +12,7 @@ Also in this folder:
 - `cli/`: commands and options.
 - `report/`: what commands print.
 - `explorer/`: the pages in the browser.
+- `former/`: the commands, options and names of earlier releases.
 """
 
 from __future__ import annotations
@@ -47,6 +48,10 @@ _PLACES = {
 
 def __getattr__(name: str) -> Any:
     """Import a public name when it is first used."""
+    if name == "main":  # the script of an earlier `pip install -e` calls it
+        return importlib.import_module("ionian.__main__").main
+    if name == "__version__":
+        return importlib.import_module("model_check").__version__
     if name.startswith("__") and name != "__all__":
         raise AttributeError(name)
     check_packages()

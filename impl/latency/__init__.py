@@ -17,3 +17,30 @@ Also in this folder:
 - `plot.py`: the picture.
 - `errors.py`: `LatencyError`.
 """
+
+from importlib import import_module
+
+__all__ = [
+    "Figure",
+    "LatencyError",
+    "Settings",
+    "Study",
+    "Topology",
+    "find_topology",
+    "microseconds",
+    "parse",
+    "print_heading",
+    "print_study",
+    "shipped",
+    "study",
+    "to_json",
+]
+
+
+def __getattr__(name: str) -> object:
+    """The names that an earlier release exported here."""
+    if name == "study":
+        return import_module("impl.latency.study")
+    if name not in __all__:
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    return getattr(import_module("ionian.former.latency"), name)

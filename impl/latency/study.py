@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import math
+import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from types import ModuleType
 from typing import Any
 
 from impl.latency import outage
@@ -42,6 +44,11 @@ class Figure:
     """The minimum by the formula."""
     p50: int
     p99: int
+
+    @property
+    def bound(self) -> int:
+        """The former name of `minimum`."""
+        return self.minimum
 
     def to_json(self) -> dict[str, Any]:
         """Times in milliseconds."""
@@ -86,6 +93,11 @@ class Study:
         """The number of nodes in each region that has any."""
         regions = [self.deployment.region(node) for node in range(len(self.deployment.places))]
         return {region: regions.count(region) for region in self.deployment.topology.regions if region in regions}
+
+    @property
+    def longest(self) -> int:
+        """The longest round trip between two nodes, in microseconds."""
+        return self.deployment.longest_round_trip
 
     @property
     def leaders(self) -> list[str]:
@@ -187,3 +199,13 @@ def to_json(topology: Topology, settings: Settings, studies: list[Study]) -> dic
         "clusters": [s.to_json() for s in studies],
         "figures": figures,
     }
+
+
+class _CallableModule(ModuleType):
+    """`impl.latency.study` is this module, and it was the name of `run_study`. Both uses work."""
+
+    def __call__(self, topology: Topology, nodes: int, settings: Settings) -> Study:
+        return run_study(topology, nodes, settings)
+
+
+sys.modules[__name__].__class__ = _CallableModule

@@ -6,6 +6,28 @@ Times are in microseconds of virtual time. Faults may overlap. When all of them 
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import Protocol
+
+from impl.simulation.network import Link, Way
+
+
+class Stage(Protocol):
+    """What a fault can do to a run. A fault of your own overrides the methods of its base class."""
+
+    def crash(self, host: int) -> None:
+        """Crash a host, unless it is down."""
+
+    def crash_while_writing(self, host: int, surviving: int) -> None:
+        """Crash a host during its next write. The first `surviving` parts reach its disk."""
+
+    def restart(self, host: int) -> None:
+        """Restart a host from its disk, if it is down."""
+
+    def transfer(self, target: int) -> None:
+        """Let each leader of Raft hand over to the target."""
+
+    def compact(self, host: int) -> None:
+        """Let a host of Raft replace its log by a snapshot, if it can."""
 
 
 @dataclass(frozen=True)
@@ -14,12 +36,30 @@ class Fault:
 
     at: int
 
+    def begin(self, stage: Stage) -> None:
+        """Act at the time `at`."""
+
 
 @dataclass(frozen=True)
 class LastingFault(Fault):
     """A fault with an end. Until then, it changes links, clocks or disks."""
 
     until: int
+
+    def end(self, stage: Stage) -> None:
+        """Act at the time `until`."""
+
+    def link(self, way: Way, link: Link) -> Link:
+        """The link from one host to another while the fault lasts."""
+        return link
+
+    def slower_clock(self, host: int) -> float:
+        """The factor for the time between two ticks of a host."""
+        return 1.0
+
+    def slower_disk(self, host: int) -> float:
+        """The factor for the time of a host's writes."""
+        return 1.0
 
 
 @dataclass(frozen=True)
@@ -33,6 +73,19 @@ class Crash(LastingFault):
     hosts: tuple[int, ...]
     surviving: int | None = None
 
+    def begin(self, stage: Stage) -> None:
+        """Crash the hosts, now or at their next write."""
+        for host in self.hosts:
+            if self.surviving is None:
+                stage.crash(host)
+            else:
+                stage.crash_while_writing(host, self.surviving)
+
+    def end(self, stage: Stage) -> None:
+        """Restart the hosts."""
+        for host in self.hosts:
+            stage.restart(host)
+
 
 @dataclass(frozen=True)
 class Partition(LastingFault):
@@ -40,12 +93,22 @@ class Partition(LastingFault):
 
     side: tuple[int, ...]
 
+    def link(self, way: Way, link: Link) -> Link:
+        """Cut the links between the sides."""
+        sender, receiver = way
+        return Link(cut=True) if (sender in self.side) != (receiver in self.side) else link
+
 
 @dataclass(frozen=True)
 class OneWay(LastingFault):
     """Messages from these hosts to the others are lost. Messages from the others arrive."""
 
     side: tuple[int, ...]
+
+    def link(self, way: Way, link: Link) -> Link:
+        """Cut the links that leave the side."""
+        sender, receiver = way
+        return Link(cut=True) if sender in self.side and receiver not in self.side else link
 
 
 @dataclass(frozen=True)
@@ -56,6 +119,13 @@ class Unreliable(LastingFault):
     duplication: float = 0.0
     reordering: float = 0.0
 
+    def link(self, way: Way, link: Link) -> Link:
+        """Worsen the links between different hosts."""
+        sender, receiver = way
+        if sender == receiver:
+            return link
+        return link.worse(self.loss, self.duplication, self.reordering)
+
 
 @dataclass(frozen=True)
 class SlowDisk(LastingFault):
@@ -63,6 +133,10 @@ class SlowDisk(LastingFault):
 
     host: int
     factor: float
+
+    def slower_disk(self, host: int) -> float:
+        """Only one disk is slow."""
+        return self.factor if host == self.host else 1.0
 
 
 @dataclass(frozen=True)
@@ -72,6 +146,10 @@ class Drift(LastingFault):
     host: int
     factor: float
 
+    def slower_clock(self, host: int) -> float:
+        """Only one clock drifts."""
+        return self.factor if host == self.host else 1.0
+
 
 @dataclass(frozen=True)
 class Transfer(Fault):
@@ -79,12 +157,20 @@ class Transfer(Fault):
 
     target: int
 
+    def begin(self, stage: Stage) -> None:
+        """Ask the leader."""
+        stage.transfer(self.target)
+
 
 @dataclass(frozen=True)
 class Compact(Fault):
     """An operator lets a host replace its log by a snapshot."""
 
     host: int
+
+    def begin(self, stage: Stage) -> None:
+        """Ask the host."""
+        stage.compact(self.host)
 
 
 @dataclass(frozen=True)

@@ -34,5 +34,17 @@ class Exponential:
         return self.low + int(-self.mean * log1p(-random.random()))
 
 
-Latency = Constant | Exponential
+@dataclass(frozen=True)
+class Uniform:
+    """Any time from `low` to `high`, all equally likely."""
+
+    low: int
+    high: int
+
+    def draw(self, random: Random) -> int:
+        """A time of the range, both ends included."""
+        return self.low + int(random.random() * (self.high - self.low + 1))
+
+
+Latency = Constant | Uniform | Exponential
 """A distribution of times."""

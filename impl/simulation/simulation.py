@@ -22,7 +22,7 @@ from impl.simulation.faults import Fault, LastingFault
 from impl.simulation.history import Operation
 from impl.simulation.latency import MILLISECOND
 from impl.simulation.machines import Sessions
-from impl.simulation.network import Link, full_mesh
+from impl.simulation.network import full_mesh
 from impl.simulation.workload import OBJECTS, READS, Workload
 
 _GLANCE = 100 * MILLISECOND
@@ -262,20 +262,28 @@ class Simulation:
             self._lasting.append(fault)
             self._take_conditions()
             self.schedule(fault.until - self.now, self._fault_ends, 0, fault)
-        match fault:
-            case faults.Crash(hosts=hosts, surviving=int(surviving)):
-                self._tearing |= dict.fromkeys(hosts, surviving)
-            case faults.Crash(hosts=hosts):
-                for n in hosts:
-                    self.crash(n)
-            case faults.Transfer(target=target):
-                self._transfer(target)
-            case faults.ChangeMembers(voters=voters, learners=learners):
-                self.operator.want(voters, learners)
-            case faults.Compact(host=n) if isinstance(found := self.hosts[n], RaftHost) and found.can_compact():
-                self.handle(Compact(n, found.applied_index))
+        if isinstance(fault, faults.ChangeMembers):
+            self.operator.want(fault.voters, fault.learners)
+        fault.begin(self)
 
-    def _transfer(self, target: int) -> None:
+    def crash_while_writing(self, host: int, surviving: int) -> None:
+        """Crash a host during its next write. The first `surviving` parts reach its disk."""
+        self._tearing[host] = surviving
+
+    def restart(self, host: int) -> None:
+        """Restart a host from its disk, if it is down."""
+        self._tearing.pop(host, None)
+        if self.hosts[host].node is None:
+            self.handle(Restart(host))
+
+    def compact(self, host: int) -> None:
+        """Let a host of Raft replace its log by a snapshot, if it can."""
+        found = self.hosts[host]
+        if isinstance(found, RaftHost) and found.can_compact():
+            self.handle(Compact(host, found.applied_index))
+
+    def transfer(self, target: int) -> None:
+        """Let each leader of Raft hand over to the target."""
         for host in self.hosts.values():
             if not isinstance(host, RaftHost) or host.id == target or host.node is None:
                 continue
@@ -285,10 +293,7 @@ class Simulation:
     def _fault_ends(self, _: int, fault: LastingFault) -> None:
         self._lasting.remove(fault)
         self._take_conditions()
-        for n in fault.hosts if isinstance(fault, faults.Crash) else ():
-            self._tearing.pop(n, None)
-            if self.hosts[n].node is None:
-                self.handle(Restart(n))
+        fault.end(self)
 
     def _take_conditions(self) -> None:
         """Compute links, clocks and disks from the original ones and the present faults."""
@@ -297,17 +302,11 @@ class Simulation:
         ticks = {n: self.cluster.tick * self.cluster.clocks.get(n, 1.0) for n in ids}
         self._disk_factors, self._slow_until = dict.fromkeys(ids, 1.0), dict.fromkeys(ids, 0)
         for fault in self._lasting:
-            match fault:
-                case faults.Partition(side=side):
-                    links |= {(a, b): Link(cut=True) for a, b in links if (a in side) != (b in side)}
-                case faults.OneWay(side=side):
-                    links |= {(a, b): Link(cut=True) for a, b in links if a in side and b not in side}
-                case faults.Unreliable():
-                    links |= {(a, b): link.worse(fault.loss, fault.duplication, fault.reordering) for (a, b), link in links.items() if a != b}
-                case faults.Drift(host=n):
-                    ticks[n] *= fault.factor
-                case faults.SlowDisk(host=n):
-                    self._disk_factors[n] *= fault.factor
+            links = {way: fault.link(way, link) for way, link in links.items()}
+            for n in ids:
+                ticks[n] *= fault.slower_clock(n)
+                if (factor := fault.slower_disk(n)) != 1:
+                    self._disk_factors[n] *= factor
                     self._slow_until[n] = max(self._slow_until[n], fault.until)
         self._links = {way: (link, link.is_plain) for way, link in links.items()}
         self._ticks = {n: max(1, round(time)) for n, time in ticks.items()}

@@ -18,6 +18,7 @@ Also in this folder:
 - `files.py`, `long_search.py`, `watch.py`: options for output files, for long searches, and `--watch`.
 - `clashes.py`: keeps the options of a scope apart from those of a command.
 - `internal_error.py`: reports a bug of Ionian, with status 4.
+- `reference.py`: writes docs/cli.md from the commands.
 - `sources.py`: makes sure that the present checkout is checked.
 """
 

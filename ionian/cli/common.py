@@ -71,7 +71,8 @@ class SpecCommand(click.Command):
             return super().parse_args(ctx, args)
         except click.NoSuchOption as error:
             # The plural of a sort is its second name: `--node`, `--nodes`, `--servers`.
-            own = [p.opts[:2][-1] if str(p.name).startswith("scope_") else max(p.opts, key=len) for p in self.get_params(ctx) if isinstance(p, click.Option)]
+            listed = [p for p in self.get_params(ctx) if isinstance(p, click.Option) and not p.hidden]
+            own = [p.opts[:2][-1] if str(p.name).startswith("scope_") else max(p.opts, key=len) for p in listed]
             # Compare without the dashes: they make short names look alike.
             nearest = did_you_mean(error.option_name.lstrip("-"), [name.lstrip("-") for name in own]).replace("`", "`--", 1)
             instead = nearest or f"; `{self.name}` has {', '.join(sorted(own))}"

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from functools import reduce
 from pathlib import Path
 from typing import Any
 
 import click
 
+from ionian.former.json_keys import with_former_keys
+from model_check import __version__
 from model_check.behaviour import itf
 from model_check.behaviour.files import check_writable, is_special, write_file
 from model_check.behaviour.trace import Trace
@@ -61,7 +63,16 @@ def write_counterexample(itf_file: Path | None, html_file: Path | None, protocol
         write_file(html_file, write_page(protocol, trace))
 
 
-def write_json(path: Path | None, document: object) -> None:
-    """Write a result as JSON, if a file was requested."""
+JSON_FORMAT = 1
+"""The format of JSON results. It rises if a key changes its meaning, and not for a new key."""
+
+
+def write_json(path: Path | None, document: Mapping[str, Any] | list[Any]) -> None:
+    """Write a result or a list of results as JSON, if a file was requested."""
     if path is not None:
-        write_file(path, json.dumps(document, indent=1) + "\n")
+        stamped = [_stamped(result) for result in document] if isinstance(document, list) else _stamped(document)
+        write_file(path, json.dumps(stamped, indent=1) + "\n")
+
+
+def _stamped(result: Mapping[str, Any]) -> dict[str, Any]:
+    return {**with_former_keys(result), "version": __version__, "format_version": JSON_FORMAT}

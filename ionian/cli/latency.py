@@ -15,6 +15,7 @@ from impl.latency.methods import ANSWER, METHODS
 from impl.latency.study import Settings, check, run_study, to_json
 from impl.latency.topology import find_topology, microseconds, shipped
 from ionian.cli.files import output_option, write_json
+from ionian.former.options import disk_option
 from ionian.report.check import console
 from ionian.report.latency import print_answer, print_heading, print_study
 from model_check.behaviour.progress import live_line
@@ -36,6 +37,7 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
 @click.command()
 @click.option("--topology", "reference", default="three-zones", show_default=True, metavar="FILE", help=f"{', '.join(shipped())}, or a TOML file.")
 @click.option("--nodes", "--servers", "sizes", type=int, multiple=True, default=(3,), show_default=True, metavar="N", help="Cluster size (may be repeated).")
+@disk_option
 @click.option("--fsync", callback=_microseconds, default="1", show_default=True, metavar="MS", help="Milliseconds of a synchronous disk write.")
 @click.option("--election-timeout", callback=_microseconds, metavar="MS", help="Wait this long for a leader; default 1000, more for slow networks or disks.")
 @click.option("--jitter/--no-jitter", default=True, help="Vary message times as the topology says, or not at all.")

@@ -18,6 +18,7 @@ import click
 from ionian.cli import INCONCLUSIVE, USAGE_ERROR
 from ionian.cli.internal_error import report_internal_error
 from ionian.cli.sources import check_sources, elsewhere
+from model_check import __version__
 from model_check.behaviour.progress import live_line
 from spec.language import IonianError
 from spec.language.errors import InternalError, did_you_mean, short_path
@@ -58,7 +59,7 @@ class Commands(click.Group):
 
     def resolve_command(self, ctx: click.Context, args: list[str]) -> tuple[str | None, click.Command | None, list[str]]:
         """The command that the arguments begin with. For an unknown name, the error suggests a similar one."""
-        if args[0] not in _PLACES:
+        if args[0] not in (*_PLACES, "graph"):
             ctx.fail(f"no such command: {args[0]}{did_you_mean(args[0], [*_PLACES, 'trace validate', 'trace merge'])}")
         if not set(ctx.help_option_names) & set(args):
             check_sources()
@@ -66,6 +67,8 @@ class Commands(click.Group):
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         """Import a command. None for an unknown name."""
+        if cmd_name == "graph":  # a former command: help does not list it
+            return cast(click.Command, importlib.import_module("ionian.former.graph").graph)
         if cmd_name not in _PLACES:
             return None
         from rich.console import Console  # noqa: PLC0415  # the list of commands does not need it
@@ -96,7 +99,7 @@ def _hyphenated(name: str) -> str:
 
 
 @click.group(cls=Commands, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100, "token_normalize_func": _hyphenated})
-@click.version_option(package_name="ionian", message="ionian %(version)s")
+@click.version_option(__version__, message="ionian %(version)s")
 def ionian() -> None:
     """Check consensus protocols and their implementations.
 

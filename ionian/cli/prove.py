@@ -11,17 +11,19 @@ import click
 
 from ionian.cli.common import byte_size, stats_option
 from ionian.cli.files import json_option, output_option, write_json
+from ionian.former.options import resume_option, smt_option
+from ionian.former.proof_files import write_graph, write_queries
 from ionian.report.check import console
 from ionian.report.proof import print_proof, print_suggestion
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.prove.graph import write_proof_graph
 from model_check.prove.houdini import suggest
 from model_check.prove.proof import Selection
 from model_check.prove.proof import prove as run_proof
 from model_check.prove.prover import Discharge, Limits
 from proofs import find_proof
+from spec.former_names import present_name
 
 
 @click.command()
@@ -44,6 +46,8 @@ from proofs import find_proof
 @click.option("--suggest", "suggesting", is_flag=True, help="Search for missing lemmas instead of proving.")
 @click.option("--candidates", metavar="FILE", help="With --suggest: also try the lemmas of path/to/file.py:ClassName, a class that extends SPEC's.")
 @json_option
+@resume_option
+@smt_option
 def prove(
     *,
     spec: str,
@@ -59,6 +63,7 @@ def prove(
     suggesting: bool,
     candidates: str | None,
     json_file: Path | None,
+    smt_folder: Path | None,
 ) -> int:
     """Prove a spec for clusters of any size.
 
@@ -73,7 +78,7 @@ def prove(
     if candidates is not None and not suggesting:
         raise click.UsageError("--candidates needs --suggest")
     if suggesting:
-        narrower = {"--lemma": lemmas, "--action": actions, "--without": without, "--graph": graph_file, "--json": json_file}
+        narrower = {"--lemma": lemmas, "--action": actions, "--without": without, "--graph": graph_file, "--json": json_file, "--smt": smt_folder}
         if given := [name for name, value in narrower.items() if value]:
             raise click.UsageError(f"--suggest looks at the whole proof, with all rules, and only prints its result; leave out {' and '.join(given)}")
         with live_line(console(stderr=True), "looking for lemmas"):
@@ -81,6 +86,7 @@ def prove(
         print_suggestion(console(), suggestion)
         return EXIT_STATUS[suggestion.verdict]
     load = functools.partial(find_proof, spec)
+    lemmas = tuple(present_name(name, [p.name for p in load().ir.properties]) for name in lemmas)
     workers = jobs or os.cpu_count() or 1
     limits = Limits(timeout, seed, None if max_memory is None else max_memory // workers)
     found = Counter[bool]()
@@ -94,6 +100,8 @@ def prove(
         proof = run_proof(load, selection=Selection(lemmas, actions), without=without, limits=limits, jobs=workers, progress=progress)
     write_json(json_file, proof.to_json())
     if graph_file is not None:
-        write_proof_graph(proof.protocol, {f.obligation: f.support for f in proof.outcomes if f.discharged}, graph_file)
+        write_graph(proof, graph_file)
+    if smt_folder is not None:
+        write_queries(proof, smt_folder)
     print_proof(console(), proof, stats)
     return EXIT_STATUS[proof.verdict]

@@ -26,7 +26,7 @@ def is_deadlock(protocol: Protocol, state: State) -> bool:
 def explain_deadlock(protocol: Protocol, state: State) -> Explanation:
     """Why no action is possible in a state."""
     place = shown_place(protocol.ir.place.file, protocol.ir.place.line)
-    doc = "Nothing can happen any more. If the protocol may end like this, say so with @may_end."
+    doc = "Nothing can happen any more. If the protocol may end like this, say so with @may_end, or check with --no-deadlock (in Python: deadlock=False)."
     return Explanation(DEADLOCK, doc, place, "some action is possible", place, (), tuple(_need(protocol, state, a) for a in protocol.ir.actions))
 
 

@@ -22,6 +22,11 @@ LONGEST_LINE = 1 << 20
 class InputError(IonianError):
     """A trace or a history that cannot be read: `file:line: what is wrong`."""
 
+    def __init__(self, message: str, file: str = "", line: int = 0) -> None:
+        self.message, self.file, self.line = message, file, line
+        place = f"{file}:{line}" if line else file
+        super().__init__(f"{place}: {message}" if place else message)
+
 
 class BadLine(Exception):
     """A malformed line. If a field is wrong, the message begins with its name."""
@@ -38,11 +43,11 @@ def at_its_place(path: Path) -> Iterator[str]:
     try:
         yield name
     except BadLine as bad:
-        raise InputError(f"{name}:{bad.line}: {bad}") from None
+        raise InputError(str(bad), name, bad.line) from None
     except (gzip.BadGzipFile, EOFError, zlib.error):
-        raise InputError(f"{name}: cannot be decompressed: the file is damaged or cut off") from None
+        raise InputError("cannot be decompressed: the file is damaged or cut off", name) from None
     except OSError as error:
-        raise InputError(f"{name}: cannot be read: {error.strerror}") from None
+        raise InputError(f"cannot be read: {error.strerror}", name) from None
 
 
 def numbered_lines(file: BinaryIO) -> Iterator[tuple[int, str, bytes]]:

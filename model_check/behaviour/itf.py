@@ -19,6 +19,7 @@ from typing import Any, TypeAlias
 
 from model_check.behaviour.evaluation import in_scope
 from model_check.behaviour.trace import Origin, Trace
+from spec.former_names import present_name
 from spec.language import IonianError, Map, Ordered, Protocol, Scope, Seq, Sort, State, Step, Window
 from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
 from spec.language.values import sort_key
@@ -105,7 +106,7 @@ def _decode(type_: Type, data: Any) -> Any:
             return None if data == {"tag": "None"} else _decode(of, data)
         case RecordType(cls=cls, name=name, fields=fields):
             # A field called `tag` takes the place of the record's name.
-            if (data["tag"] != name and "tag" not in dict(fields)) or set(data) != {"tag", *(f for f, _ in fields)}:
+            if ("tag" not in dict(fields) and present_name(data["tag"], [name]) != name) or set(data) != {"tag", *(f for f, _ in fields)}:
                 raise ValueError(name)
             return cls(*(_decode(t, data[f]) for f, t in fields))
         case SetType(of=of):
@@ -190,12 +191,15 @@ def read(document: Document, protocol: Protocol) -> Trace:
             raise TraceError(f"state {number}: {error}") from None
         except (KeyError, TypeError):
             raise TraceError(f"state {number}: `#meta` must have `action` and `arguments`") from None
-    return Trace(replace(document.origin, protocol=protocol), states[0], tuple(zip(steps, states[1:], strict=True)), document.property, document.loop)
+    violated = present_name(document.property, [p.name for p in protocol.ir.properties])
+    return Trace(replace(document.origin, protocol=protocol), states[0], tuple(zip(steps, states[1:], strict=True)), violated, document.loop)
 
 
 def decode_state(protocol: Protocol, data: Mapping[str, Any]) -> State:
     """Read a state from ITF. Raises TraceError if the data are not a state of the protocol within its scope."""
     names = tuple(v.name for v in protocol.ir.variables)
+    missing = set(names) - set(data)
+    data = {name if name in names else present_name(name, missing): value for name, value in data.items()}
     if set(data) - {"#meta"} != set(names):
         raise TraceError(f"expected the variables of {protocol.ir.name}: {', '.join(names)}; got {', '.join(sorted(set(data) - {'#meta'}))}")
     return State(names, tuple(decode(protocol, v.type, data[v.name]) for v in protocol.ir.variables))

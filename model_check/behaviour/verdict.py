@@ -13,6 +13,7 @@ from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, guarded, 
 from model_check.behaviour.explain import Explanation, explain
 from model_check.behaviour.gate import Grounds, objection
 from model_check.behaviour.trace import Origin, Trace, short
+from spec.former_names import present_name
 from spec.language import Protocol, SpecError, State, Step, ir
 from spec.language.errors import InternalError, did_you_mean
 
@@ -123,7 +124,7 @@ def resolve_names(protocol: Protocol, kind: str, wanted: tuple[str, ...], *more:
     Raises SpecError for an unknown name.
     """
     known = tuple(p.name for p in protocol.ir.of_kind("constraint")) if kind == "constraint" else properties_of(protocol)
-    found = tuple(name.replace("-", "_") for name in wanted)
+    found = tuple(present_name(name.replace("-", "_"), known) for name in wanted)
     check_names(f"{protocol.ir.name}: {kind}", found, (*known, *more))
     return found
 

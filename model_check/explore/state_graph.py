@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import TYPE_CHECKING, TypeAlias
 
 from model_check.behaviour.evaluation import successors
@@ -14,11 +15,11 @@ if TYPE_CHECKING:
     Graph: TypeAlias = nx.MultiDiGraph[int]
 
 
-def state_graph(protocol: Protocol, limit: int = 200_000) -> Graph:
+def state_graph(protocol: Protocol, limit: int = 200_000, progress: Callable[[int], None] | None = None) -> Graph:
     """All reachable states, numbered in breadth-first order, and all steps between them.
 
     A node has `state`, `depth` and `initial`. An edge has `action` (its name), `step` and `label`. Raises IonianError if there are more than
-    `limit` states.
+    `limit` states. `progress` is called with the number of states so far.
     """
     refresh(protocol)
     import networkx as nx  # noqa: PLC0415  # slow to import, and no check needs it
@@ -43,6 +44,8 @@ def state_graph(protocol: Protocol, limit: int = 200_000) -> Graph:
         level, waiting = waiting, []
         depth += 1
         for state in level:
+            if progress is not None:
+                progress(len(numbers))
             for step, after in successors(protocol, state):
                 graph.add_edge(numbers[state], enter(after, depth), action=step.action, step=step, label=str(step))
     return graph

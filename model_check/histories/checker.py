@@ -45,6 +45,11 @@ class Result:
     first_values: Sequence[FirstValue] = ()
     objection: str = ""
 
+    @property
+    def departure(self) -> NonLinearizable | None:
+        """The former name of `violation`."""
+        return self.violation
+
     def to_json(self) -> dict[str, object]:
         """The result as the command line's JSON output."""
         found = {"file": self.history.file, "verdict": self.verdict, "operations": len(self.history.operations), "seconds": round(self.seconds, 6)}

@@ -70,6 +70,10 @@ class Model(ABC):
         """Whether a finished operation leaves the value unchanged in every state that fits its result."""
         return operation.function == self.read
 
+    def overwrites(self, operation: Operation) -> bool:
+        """Whether the value after an operation does not depend on the value before it."""
+        return operation.function == self.write
+
     @abstractmethod
     def observed(self, operations: Iterable[Operation]) -> Callable[[Value], bool]:
         """A test for values: can some operation distinguish this value, or a value that it creates from it, from others?

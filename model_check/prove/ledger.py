@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import inspect
 import json
+import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -15,6 +16,7 @@ import z3
 
 from model_check.prove.obligations import Obligation, obligations_of
 from model_check.prove.prover import Discharge
+from spec.former_names import present_name
 from spec.language import IonianError, Protocol
 
 
@@ -47,11 +49,18 @@ def _own_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
     if not path.is_file():
         return {}
     try:
-        found = json.loads(path.read_text(encoding="utf-8"))
+        found = json.loads(_with_present_names(path.read_text(encoding="utf-8"), protocol))
         entries = found["obligations"] if found["protocol"] == protocol.ir.name else []
         return {outcome.obligation: outcome for outcome in map(_outcome, entries) if outcome.discharged}
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise IonianError(f"{path} is not a ledger ({type(error).__name__}: {error}); delete it, or write it again with `python -m proofs.ledger`") from None
+
+
+def _with_present_names(text: str, protocol: type[Protocol]) -> str:
+    """A ledger of an earlier release may have former names of lemmas."""
+    parts = (protocol.ir.properties, protocol.ir.actions, protocol.ir.variables)
+    known = {part.name for kind in parts for part in kind}
+    return re.sub(r"\w+", lambda word: present_name(word[0], known), text)
 
 
 def _outcome(entry: Mapping[str, Any]) -> Discharge:

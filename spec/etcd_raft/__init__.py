@@ -22,3 +22,14 @@ their order within a node. Time, flow control and the contents of commands are l
 - A node's writes are numbered from what is on its disk, not from the beginning, so that equal states are equal.
 - The invariants about logs repeat those of `spec/raft.py`, because a property of the language belongs to one protocol.
 """
+
+from importlib import import_module
+
+__all__ = ["EtcdRaft"]
+
+
+def __getattr__(name: str) -> object:
+    """The spec is parsed only when somebody asks for it."""
+    if name not in __all__:
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    return getattr(import_module("spec.etcd_raft.protocol"), name)

@@ -19,7 +19,7 @@ def test_every_option_has_a_document() -> None:
     for name, command in commands:
         commands += [(f"{name} {part}", inner) for part, inner in getattr(command, "commands", {}).items()]
         mentioned = {word for page in pages if f"ionian {name}" in page for word in re.findall(r"(?<![\w-])-[\w-]+", page)}
-        own = {(*p.opts, *p.secondary_opts) for p in command.params if isinstance(p, click.Option)}
+        own = {(*p.opts, *p.secondary_opts) for p in command.params if isinstance(p, click.Option) and not p.hidden}
         options |= own
         documented |= {names for names in own if mentioned.intersection(names)}
     assert len(options) > 50

@@ -8,6 +8,8 @@ It imports Ionian by name only, so that it also runs in the checkouts of earlier
 """
 
 import contextlib
+import dis
+import functools
 import importlib
 import inspect
 import io
@@ -29,6 +31,7 @@ DOCUMENTED = re.compile(
     r"|ionian(\.__main__)?"
 )
 """Modules without `__all__` that the manual names. What they define is public."""
+SINGLE_NAMES = {"model_check.traces.validate": "check_trace", "model_check.explore.contract": "Save"}
 
 STORED = Path(__file__).parents[1] / "data" / "stored" / "c3b9b4f"
 SMALL = "--acceptors 2 --ballots 2 --values 2"
@@ -94,7 +97,7 @@ def options(words):
 
 def signature(value):
     """The parameters, such as `(a, b=, *, c=)`. Empty for what has none."""
-    if not (inspect.isroutine(value) or inspect.isclass(value)) or hasattr(value, "__members__"):
+    if not callable(value) or hasattr(value, "__members__"):
         return ""
     if inspect.isclass(value) and inspect.isfunction(value.__init__):
         return signature(value.__init__.__get__(value))
@@ -126,7 +129,14 @@ def breaks_calls(old, new):
     return not required <= set(before) or ("**" not in new and not names[0] <= names[1])
 
 
-def members(value):
+def assigned(cls, anywhere):
+    """The attributes that the constructor of a class sets; with `anywhere`, any of its methods."""
+    methods = vars(cls).values() if anywhere else [vars(cls).get("__init__")]
+    for method in filter(inspect.isfunction, methods):
+        yield from (one.argval for one in dis.get_instructions(method) if one.opname == "STORE_ATTR")
+
+
+def members(value, anywhere):
     """The public methods and fields of a class. Of a spec: the names that commands take."""
     if not inspect.isclass(value):
         return {}
@@ -136,13 +146,13 @@ def members(value):
     names = set()
     for base in value.__mro__:
         if base.__module__.startswith(PACKAGES):
-            names |= {*vars(base), *inspect.get_annotations(base)}
+            names |= {*vars(base), *inspect.get_annotations(base), *assigned(base, anywhere)}
     return {name: signature(getattr(value, name, None)) for name in sorted(names) if name[0] != "_"}
 
 
-def describe(value):
+def describe(value, anywhere=False):
     """A value's signature, and those of its members."""
-    return {"": signature(value), **members(value)}
+    return {"": signature(value), **members(value, anywhere)}
 
 
 def modules():
@@ -153,6 +163,8 @@ def modules():
 
 def exported_names():
     for name in modules():
+        if name in SINGLE_NAMES:
+            yield f"{name}:{SINGLE_NAMES[name]}"
         if not (DOCUMENTED.fullmatch(name) or Path(*name.split(".")).is_dir()):
             continue
         module = importlib.import_module(name)
@@ -175,6 +187,7 @@ def json_keys(value, path=""):
             yield from json_keys(item, f"{path}.{key}")
 
 
+@functools.cache
 def json_of(command):
     """What a command writes with `--json`."""
     words = [word.format(stored=STORED) for word in shlex.split(command)]

@@ -1,28 +1,45 @@
 """Whatever a release offered to programs is still there. If this fails, add an alias: never edit a record."""
 
-import functools
 import json
 import pkgutil
 from pathlib import Path
 
 import pytest
 
+import ionian
+from spec.former_names import present_name
 from tests.released import surface
+from tests.released.surface import json_of
 
 RECORDS = {file.stem: json.loads(file.read_text()) for file in sorted(Path(__file__).parent.glob("*.json"))}
 each_release = pytest.mark.parametrize("release", RECORDS)
-json_of = functools.cache(surface.json_of)
+
+# Where c3b9b4f and b66f991 contradict each other, b66f991 stands. docs/upgrading.md says so.
+CHANGED_TYPES = {"refine": ".nodes:number", "run": "[].operations:number"}
+CHANGED_CLASSES = {
+    # Ionian makes these results. Their fields can be read, but their constructors differ.
+    "model_check:Result": {""},
+    "model_check:Simulation": {""},
+    "model_check.linearizability:Result": {""},
+    "impl.latency:Figure": {""},
+    "impl.latency:Study": {""},
+    # A base class became a union.
+    "impl.simulation.latency:Latency": {"", "draw"},
+}
+ROUTES = ("/", "/open", "/file/{digest}", "/file/{digest}/run.{kind}", "/Raft/play")
+PAGES = ("", "/change", "/search", "/graph", "/run.{kind}")
 
 
 def lost_of(name, recorded):
     try:
-        present = surface.describe(pkgutil.resolve_name(name))
+        present = surface.describe(pkgutil.resolve_name(name), anywhere=True)
     except (ImportError, AttributeError):
         return [name]
     return [
         f"{name} {member}{old}"
         for member, old in recorded.items()
-        if member not in present or surface.breaks_calls(old, present[member])
+        if member not in CHANGED_CLASSES.get(name, ())
+        if present_name(member, present) not in present or surface.breaks_calls(old, present.get(member))
     ]
 
 
@@ -42,8 +59,20 @@ def test_names_keep_their_members_and_parameters(release):
 @pytest.mark.parametrize("command", surface.JSON_COMMANDS)
 def test_json_keeps_its_keys_and_types(command):
     present = set(surface.json_keys(json_of(command)))
-    for record in RECORDS.values():
-        assert set(record["json"].get(command, ())) - present == set()
+    for release, record in RECORDS.items():
+        changed = {CHANGED_TYPES.get(command.split()[0])} if release == "c3b9b4f" else set()
+        assert set(record["json"].get(command, ())) - present - changed == set()
+    written = json_of(command)
+    for result in written if isinstance(written, list) else [written]:
+        assert (result["version"], result["format_version"]) == (ionian.__version__, 1)
+
+
+def test_the_explorer_keeps_its_routes():
+    from ionian.explorer.server import Site, application
+    from spec.raft import Raft
+
+    pages = [home + page for home in ("/Raft", "/Raft/play/{level:int}") for page in PAGES]
+    assert {*ROUTES, *pages} <= {route.path for route in application(Site(Raft())).routes}
 
 
 @pytest.mark.parametrize(

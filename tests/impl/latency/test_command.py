@@ -101,6 +101,7 @@ def test_json_has_all_figures(tmp_path: Path) -> None:
         "leader": "zone-a",
         "client": "zone-a",
         "minimum_ms": 1.3,
+        "bound_ms": 1.3,
         "p50_ms": 0,
         "p99_ms": 0,
     }

@@ -48,7 +48,7 @@ def test_the_verdicts_as_text_and_json(files, tmp_path, capsys) -> None:
     first, second = json.loads(out.read_text())
     assert (first["file"], first["verdict"], first["operations"]) == (files["good"], "linearizable", 3)
     assert (second["file"], second["verdict"], second["operations"]) == (files["stale"], "not_linearizable", 3)
-    assert set(first) == {"file", "verdict", "operations", "seconds"}
+    assert set(first) == {"file", "verdict", "operations", "seconds", "version", "format_version"}
     assert isinstance(first["seconds"], float)
 
 

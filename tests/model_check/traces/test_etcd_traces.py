@@ -135,7 +135,8 @@ def test_the_command_says_what_departs_and_writes_it_down(tmp_path: Path, capsys
     first, second = json.loads(written.read_text())
     assert (first["verdict"], first["line"]) == ("valid", None)
     assert (second["verdict"], second["line"], second["action"]) == ("invalid", 276, "advance_commit")
-    assert set(second) == {"file", "verdict", "events", "valid_events", "line", "reason", "rule", "action", "conjunct", "cut_off_line", "monitor", "seconds"}
+    own = {"file", "verdict", "events", "valid_events", "line", "reason", "rule", "action", "conjunct", "cut_off_line", "monitor", "seconds"}
+    assert set(second) == own | {"explained", "version", "format_version"}
 
 
 @pytest.mark.parametrize(

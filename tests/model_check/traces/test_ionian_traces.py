@@ -401,7 +401,8 @@ def test_the_format_is_found_and_the_report_names_everything(tmp_path: Path, cap
     first, second = json.loads(written.read_text())
     assert (first["verdict"], first["events"], first["line"]) == ("valid", 13, None)
     assert (second["verdict"], second["line"], second["action"]) == ("invalid", 9, "become_leader")
-    assert set(second) == {"file", "verdict", "events", "valid_events", "line", "reason", "rule", "action", "conjunct", "cut_off_line", "monitor", "seconds"}
+    own = {"file", "verdict", "events", "valid_events", "line", "reason", "rule", "action", "conjunct", "cut_off_line", "monitor", "seconds"}
+    assert set(second) == own | {"explained", "version", "format_version"}
 
 
 def test_a_simulated_run_can_be_written_and_validated(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

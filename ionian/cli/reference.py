@@ -1,0 +1,79 @@
+"""`python -m ionian.cli.reference`: writes the commands and their options into docs/cli.md."""
+
+from __future__ import annotations
+
+import inspect
+import pkgutil
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+
+import click
+
+from ionian.cli.main import COMMANDS
+
+PAGE = Path(__file__).parents[2] / "docs" / "cli.md"
+MARK = "<!-- `python -m ionian.cli.reference` writes the rest of this page from the commands. -->"
+
+
+@dataclass(frozen=True, order=True)
+class Row:
+    """An option as help shows it."""
+
+    name: str
+    usage: str
+    meaning: str
+
+
+def commands() -> Iterator[tuple[str, click.Command]]:
+    """Each command with its full name, in the order of `ionian --help`."""
+    for group in COMMANDS.values():
+        for name, place in group.items():
+            command = pkgutil.resolve_name(f"ionian.cli.{place}")
+            if isinstance(command, click.Group):
+                yield from ((f"{name} {part}", inner) for part, inner in command.commands.items())
+            else:
+                yield name, command
+
+
+def _rows(command: click.Command) -> Iterator[Row]:
+    for option in command.params:
+        record = option.get_help_record(click.Context(command))
+        if record and isinstance(option, click.Option):
+            usage, meaning = (" ".join(text.split()).replace("|", "\\|") for text in record)
+            yield Row(max(option.opts, key=len), usage, meaning)
+
+
+def _table(rows: Iterable[Row]) -> str:
+    lines = [f"| `{row.usage}` | {row.meaning} |" for row in rows]
+    return "\n".join(["| option | meaning |", "|---|---|", *lines]) if lines else ""
+
+
+def _section(name: str, command: click.Command, shared: Mapping[str, Row]) -> Iterator[str]:
+    context = click.Context(command)
+    arguments = [piece for one in command.params for piece in one.get_usage_pieces(context)]
+    yield f"## ionian {name}"
+    yield f"`{' '.join(['ionian', name, *arguments])}`"
+    yield inspect.cleandoc(command.help or "").replace("\b\n", "")
+    rows = list(_rows(command))
+    yield _table(row for row in rows if row not in shared.values())
+    if names := [f"`{row.name}`" for row in rows if row in shared.values()]:
+        yield f"[Shared options](#shared-options): {', '.join(names)}."
+
+
+def current(page: str) -> str:
+    """The page, with the present commands below its mark."""
+    uses = Counter(row for _, command in commands() for row in _rows(command))
+    shared: dict[str, Row] = {}
+    for row, count in uses.most_common():
+        if count > 1:
+            shared.setdefault(row.name, row)
+    parts = [page.partition(MARK)[0] + MARK, "## Shared options", _table(sorted(shared.values()))]
+    for name, command in commands():
+        parts += _section(name, command, shared)
+    return "\n\n".join(filter(None, parts)) + "\n"
+
+
+if __name__ == "__main__":
+    PAGE.write_text(current(PAGE.read_text(encoding="utf-8")), encoding="utf-8")

@@ -1,0 +1,47 @@
+"""The names that `impl.latency` exported, with their former parameters."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from impl.latency import study
+from impl.latency.errors import LatencyError
+from impl.latency.study import Figure, Study
+from impl.latency.topology import Topology, find_topology, microseconds, parse, shipped
+from ionian.former.json_keys import with_former_keys
+from ionian.report.latency import print_heading, print_study
+
+__all__ = [
+    "Figure",
+    "LatencyError",
+    "Settings",
+    "Study",
+    "Topology",
+    "find_topology",
+    "microseconds",
+    "parse",
+    "print_heading",
+    "print_study",
+    "shipped",
+    "study",
+    "to_json",
+]
+
+
+@dataclass(frozen=True)
+class Settings:
+    """Stands for `impl.latency.study.Settings`. `disk` is its `fsync`, in microseconds."""
+
+    disk: int = 0
+    operations: int = 300
+    seed: int = 1
+
+    def __getattr__(self, name: str) -> object:
+        present = study.Settings(self.disk, operations=self.operations, seed=self.seed, crashes=1)
+        return getattr(present, name)
+
+
+def to_json(topology: Topology, settings: study.Settings, studies: list[Study]) -> dict[str, Any]:
+    """All figures, as one document."""
+    return with_former_keys(study.to_json(topology, settings, studies))

@@ -1,0 +1,14 @@
+"""The former name of `model_check.explore.native`. Every search is breadth-first."""
+
+from model_check.explore import native
+from model_check.explore.native import explore, explore_for, walk
+from spec.language import Protocol
+
+__all__ = ["explore", "explore_depth_first", "explore_for", "source", "walk"]
+
+explore_depth_first = explore
+
+
+def source(protocol: Protocol, symmetry: bool = False, search: str = "", eager: bool = False) -> str:
+    """The generated program of a search."""
+    return native.source(protocol, symmetry, eager)

@@ -1,0 +1,25 @@
+"""What earlier releases called some lemmas, variables and records. Commands and files may use both."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+RENAMED = {
+    "calls_are_slices": "append_entries_are_slices",
+    "calls_come_from_leaders": "append_entries_come_from_leaders",
+    "calls_follow_on": "append_entries_follow_on",
+    "calls_keep_choosable": "append_entries_keep_choosable",
+    "calls_keep_committed": "append_entries_keep_committed",
+    "calls_know_commit_points": "append_entries_know_commit_points",
+    "calls_show_the_entry_before": "append_entries_show_the_entry_before",
+    "office_matches_role": "state_matches_role",
+    "servers_know_commit_points": "nodes_know_commit_points",
+    "offices": "leaders",
+    "Office": "Leadership",
+}
+
+
+def present_name(name: str, known: Collection[str]) -> str:
+    """The one of the known names that was formerly called so. Any other name stays as it is."""
+    present = RENAMED.get(name, name)
+    return present if present in known and name not in known else name

@@ -1,0 +1,65 @@
+"""docs/cli.md is current, and the names in docs/api.md are those that Python finds."""
+
+import importlib
+import inspect
+import re
+
+import ionian
+import spec.language
+from ionian.cli import reference
+from model_check.behaviour.verdict import EXIT_STATUS
+from spec.consensus import Consensus
+from tests.docs.pages import DOCS
+from tests.released.surface import JSON_COMMANDS, json_of
+
+CLI = reference.PAGE.read_text(encoding="utf-8")
+API = (DOCS / "api.md").read_text(encoding="utf-8")
+
+
+def table(page, heading):
+    """The rows of the table with that first heading. A cell is the list of its pieces of code."""
+    _, rest = page.split(f"\n| {heading} |")
+    rows = rest.partition("\n\n")[0].splitlines()[2:]
+    assert rows
+    return [[re.findall(r"`([^`]+)`", cell) for cell in row.split("|")[1:-1]] for row in rows]
+
+
+def test_the_page_of_commands_is_current():
+    is_current = reference.current(CLI) == CLI
+    assert is_current, "run: python -m ionian.cli.reference"
+
+
+def test_each_verdict_stands_beside_its_status():
+    rows = enumerate(table(CLI, "status"))
+    assert {verdict: status for status, row in rows for verdict in row[-1]} == EXIT_STATUS
+
+
+def test_the_commands_write_the_keys_shown():
+    for (name,), keys in table(CLI, "command"):
+        written = json_of(next(command for command in JSON_COMMANDS if command.startswith(name)))
+        assert set(keys) <= set(written[0] if isinstance(written, list) else written)
+
+
+def test_the_example_runs(capsys):
+    (program,) = re.findall(r"```python\n(.*?)```", API, flags=re.DOTALL)
+    exec(program, {})
+    assert capsys.readouterr().out.count("phase_") == 12
+
+
+def test_every_name_of_ionian_is_described():
+    assert set(ionian.__all__) - set(spec.language.__all__) <= set(re.findall(r"`(\w+)", API))
+    for (call,), _ in table(API, "function"):
+        name, *parameters = re.findall(r"\w+", call)
+        assert set(parameters) <= set(inspect.signature(getattr(ionian, name)).parameters)
+
+
+def test_the_arguments_and_the_result_of_check():
+    described = {name for names, _ in table(API, "argument of `check`") for name in names}
+    assert described == set(inspect.signature(ionian.check).parameters) - {"protocol", "search"}
+    result = ionian.check(Consensus(), engine="interpreter")
+    assert {name for names, _ in table(API, "field of `Result`") for name in names} <= set(dir(result))
+
+
+def test_the_other_names_can_be_imported():
+    for (module,), names, _ in table(API, "import from"):
+        assert set(names) <= set(dir(importlib.import_module(module)))
