@@ -19,7 +19,7 @@ more than the IR disagrees with the others.
 
 from importlib import import_module
 
-__version__ = "0.1.0"
+__version__ = "0.2.0"
 """Ionian's version. The metadata of an editable install would not follow a `git pull`."""
 
 __all__ = ["Result", "Simulation", "Trace", "assert_holds", "check", "simulate", "state_graph"]
