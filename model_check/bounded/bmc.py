@@ -196,7 +196,8 @@ class _Search:
     def _violated(self, answer: Answer, found: list[tuple[str, Literal]]) -> tuple[Trace, Explanation]:
         """The trace of a model and the explanation of its violation, both confirmed by CPython."""
         violated = next((name for name, literal in found if answer.value(literal)), None)
-        if violated is None:
+        # A step without a value has no state after it, whatever the model says.
+        if violated is None or answer.value(self.unrolling.undefined):
             raise self._undefined(answer)
         return confirm(self.protocol, violated, self._trace(answer, len(self.unrolling.moves)))
 

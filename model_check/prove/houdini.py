@@ -29,6 +29,7 @@ from model_check.prove.proof import check_provable, grounds_of, search_small_sco
 from model_check.prove.prover import Discharge, Limits, Prover, Support
 from model_check.prove.templates import Template, templates
 from spec.language import Protocol, Scope, State, ir
+from spec.language.protocol import refresh
 from spec.language.types import EnumType, RecordType, SortType, closure
 
 _modules = itertools.count()
@@ -82,6 +83,7 @@ def suggest(protocol: type[Protocol], candidates: type[Protocol] | None = None, 
 
     Raises SpecError if `candidates` does not extend the protocol, or if a candidate has no value in a state.
     """
+    refresh(protocol)
     limits = limits or Limits(timeout=30.0)
     check_provable(protocol)
     wanted = {o.lemma for o in obligations_of(protocol)}

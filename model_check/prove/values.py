@@ -251,7 +251,8 @@ class Signature:
         self._declared: dict[str, z3.FuncDeclRef] = {}
 
     def _declare(self, name: str, keys: tuple[z3.SortRef, ...], result: z3.SortRef) -> z3.FuncDeclRef:
-        return self._declared.setdefault(name, z3.Function(name, *keys, result))
+        is_taken = name in (f"{result.name()}_0", f"any_{result.name()}", f"probe_{result.name()}")
+        return self._declared.setdefault(name, z3.Function(f"{name}!" if is_taken else name, *keys, result))
 
     def value(self, name: str, type_: Type, keys: tuple[z3.ExprRef, ...], heights: tuple[int, ...], exists: Presence = _always) -> Value:
         """The value of a variable or field at its keys, where it exists. `heights` are the keys' positions in the order of sorts."""

@@ -114,7 +114,7 @@ def without_places(node: Any, done: dict[int, Any]) -> Any:
         return tuple(without_places(part, done) for part in node)
     if isinstance(node, ir.Place):
         return ir.NOWHERE
-    if not is_dataclass(node) or isinstance(node, type) or type(node).__module__ != ir.__name__:
+    if not is_dataclass(node) or isinstance(node, type) or not type(node).__module__.startswith(ir.__name__):
         return node
     if id(node) not in done:
         done[id(node)] = replace(node, **{f.name: without_places(getattr(node, f.name), done) for f in fields(node)})

@@ -58,8 +58,8 @@ def is_library(file: str) -> bool:
     path = Path(file)
     if "site-packages" in path.parts or "dist-packages" in path.parts:
         return True
-    own = (_IONIAN / folder for folder in ("spec/language", "model_check", "ionian"))
-    return any(map(path.is_relative_to, (_standard_library(), *own)))
+    own = [str(_IONIAN / folder) for folder in ("spec/language", "model_check", "ionian")]
+    return any(path.is_relative_to(folder) for folder in (_standard_library(), *own))
 
 
 @functools.cache
@@ -72,7 +72,8 @@ def refuse_stale_bytecode(names: dict[str, Any]) -> None:
 
     Python trusts such a file if the source has the same size, and the same time in seconds.
     """
-    waiting, compared = [names], []
+    waiting = [names]
+    compared: list[dict[str, Any]] = []
     while waiting:
         module = waiting.pop()
         file = module.get("__file__") or ""

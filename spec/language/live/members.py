@@ -233,6 +233,11 @@ def _check_decorators(text: ClassText, tree: ast.FunctionDef) -> None:
     last = tree.decorator_list[-1]
     known = mark_of(vars(text.cls).get(tree.name)) or _kind_of(text.source, last) or tree.name == "init"
     if len(tree.decorator_list) > 1 or not known:
-        kinds = ", ".join(f"@{name}" for name in KINDS)
-        found = f"`@{ast.unparse(last)}` is not allowed on `{tree.name}`"
-        text.source.error(last, found, f"a method has at most one of {kinds}")
+        refuse_decorator(text.source, tree)
+
+
+def refuse_decorator(source: Source, tree: ast.FunctionDef) -> None:
+    """Raise the error for the last decorator of a method."""
+    last, kinds = tree.decorator_list[-1], ", ".join(f"@{name}" for name in KINDS)
+    found = f"`@{ast.unparse(last)}` is not allowed on `{tree.name}`"
+    source.error(last, found, f"a method has at most one of {kinds}")

@@ -11,6 +11,7 @@ from spec.language.live.functions import ABSENT, Definition
 from spec.language.types import Type
 
 F = TypeVar("F", bound=Callable[..., Any])
+_SETTINGS = ("ir", "default_scope", "order", "weakly_fair", "strongly_fair")
 
 
 @dataclass(eq=False)
@@ -47,11 +48,11 @@ class Reading:
 
 
 def members_of(cls: type) -> tuple[object, ...]:
-    """The names and values of all members of a class and its bases, except Python's and Ionian's notes."""
+    """The names and values of all members of a class and its bases, except notes and settings."""
     found: list[object] = []
     for owner in cls.__mro__[:-1]:
         for name, member in vars(owner).items():
-            if not name.startswith("__") and name != "ir":
+            if not name.startswith("__") and name not in _SETTINGS:
                 found += [name, member]
     return tuple(found)
 

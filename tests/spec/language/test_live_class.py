@@ -204,7 +204,7 @@ def test_what_cannot_be_read_is_refused_at_its_place(message, load_spec):
     assert line.endswith("# here") or "def wrapper" in line
 
 
-@pytest.mark.parametrize("engine", [check, lambda p: simulate(p, walks=20)])
+@pytest.mark.parametrize("engine", [check, lambda p: bmc(p, 3), lambda p: simulate(p, walks=20)])
 def test_a_change_after_the_protocol_was_made(engine, load_spec):
     module = load_spec(lock())
     protocol = module.Lock()

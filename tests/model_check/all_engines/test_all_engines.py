@@ -1,0 +1,70 @@
+"""Random specs: whatever CPython refutes, no engine calls green. `compare_engines.py` runs more seeds."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+sys.path.insert(0, str(Path(__file__).parent))
+import compare_engines
+from class_styles import STYLES
+from engine_runs import ENGINES
+from random_cases import Draft
+from spec_families import TURNS
+
+from model_check.bounded.circuit import TRUE
+from model_check.prove.prover import Discharge
+from spec.language import SpecError, ir
+from spec.language.live.marks import KINDS
+
+
+def test_all_engines_agree_with_cpython(tmp_path):
+    reports = [compare_engines.compare(seed, tmp_path, ENGINES) for seed in range(2 * len(TURNS))]
+    assert [report.findings for report in reports if report.findings] == []
+    answered = {name for report in reports for name, answer in report.answers.items() if answer != "refused"}
+    assert answered == {"oracle", *ENGINES}
+
+
+def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):
+    """A new kind of node fails here until random specs have it."""
+    nodes = {kind for base in (ir.Expr, ir.Statement, ir.Domain) for kind in base.__subclasses__()}
+    missing = {kind for kind in nodes if kind.__module__.startswith(ir.__name__)}
+    assert len(missing) > 50
+    missing |= {*STYLES, *KINDS} - {"lane"}  # no engine reads a lane
+    for seed in range(500):
+        try:
+            draft = Draft(seed, 0, tmp_path)
+        except SpecError:
+            continue
+        found = draft.names["P"].ir
+        missing -= set(map(type, ir.walk_all((found.init, *found.actions, *found.properties))))
+        missing -= {*draft.case.styles, *draft.kinds.values()}
+        if not missing:
+            break
+    assert missing == set()
+
+
+PLANTED = {
+    "interpreter": ("model_check.explore.interpreter.Checks.state", lambda self, state: ""),
+    "native": ("spec.language.operators.Operators._IfExp", lambda self, node, type_: self.parse(node.orelse, type_)),
+    "bmc": ("model_check.bounded.unrolling.Unrolling.value", lambda self, prop: (TRUE, TRUE)),
+    "prove": ("model_check.prove.prover.Prover.discharge", lambda self, obligation: Discharge(obligation, "unsat")),
+}
+
+
+@pytest.mark.parametrize("engine", PLANTED)
+def test_a_planted_fault_is_found_although_a_witness_may_correct_it(engine, tmp_path, monkeypatch):
+    monkeypatch.setattr(*PLANTED[engine])
+    assert any(engine in compare_engines.compare(seed, tmp_path, [engine]).findings for seed in range(30))
+
+
+@pytest.mark.long
+def test_the_command_goes_on_where_its_log_ends(tmp_path):
+    log = tmp_path / "specs.ndjson"
+    for end in ("110", "400"):
+        subprocess.run([sys.executable, compare_engines.__file__, "100", end, "--log", log], check=True)
+    assert [json.loads(line)["seed"] for line in log.read_text().splitlines()] == list(range(100, 400))
