@@ -5,18 +5,22 @@
    is chosen uniformly, in the order of `Protocol.successors()`. The step is checked, then the state after it.
 3. A walk ends after a given number of steps, or if no step changes the state. The first violation ends all walks.
 
-All choices use one sequence of random numbers. So a seed gives the same walks in every engine.
+With `Task.guided`, `walk_guide.py` gives the beginning of a walk, and weighs the actions.
+
+All random numbers come from the seed. So a seed gives the same walks in every engine.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from model_check.behaviour.evaluation import attempts, guarded
 from model_check.explore.contract import ActionCoverage, Figures, Progress, Violation, ending_in_order
 from model_check.explore.interpreter import Checks
+from model_check.explore.walk_guide import Guide, new_guide, note_actions, note_value, plan_walk, planned, tries, watched, wear, weighted_action
 from spec.language import Protocol, State
 from spec.language.errors import LeavesScope
 
@@ -50,6 +54,11 @@ class Task:
     steps: int = 100
     properties: tuple[str, ...] | None = None
     progress: Callable[[Progress], None] | None = field(default=None, compare=False)
+    guided: bool = False
+
+    def guide(self, protocol: Protocol) -> Guide:
+        """A new guide for these walks. Empty if their choices are uniform."""
+        return new_guide(protocol.ir, Draws(~self.seed).next()) if self.guided else []
 
 
 @dataclass
@@ -62,6 +71,14 @@ class Walked(Figures):
 
     walks: int = 0
     steps: int = 0
+    taken: dict[str, int] = field(default_factory=dict)
+    """How many steps each action has taken."""
+
+
+class _Move(NamedTuple):
+    action: str
+    position: int
+    after: State
 
 
 class Walker:
@@ -72,6 +89,12 @@ class Walker:
         self.draws = Draws(task.seed)
         self.checks = Checks(protocol, task.properties, ())
         self.met = Walked(coverage={a.name: ActionCoverage() for a in protocol.ir.actions}, witnesses={w.name: None for w in self.checks.witnesses})
+        self.met.taken = dict.fromkeys(self.met.coverage, 0)
+        self.guide = task.guide(protocol)
+        self.marks: dict[str, dict[object, int]] = {name: {} for name in watched(protocol.ir)}
+        self.path: list[int] = []
+        self.given: Sequence[int] = ()
+        """The beginning of the next walk, if it repeats one of the native engine."""
         self.seen: set[State] = set()
         with guarded(protocol, "init", None):
             self.initial = protocol.initial_states()
@@ -91,7 +114,11 @@ class Walker:
     def walk(self) -> None:
         """Run one walk."""
         self.met.walks += 1
-        path = [self.draws.below(len(self.initial))]
+        if self.guide:
+            plan_walk(self.guide)
+        path = self.path = []
+        first = self._planned()
+        path.append(first if first >= 0 else self.draws.below(len(self.initial)))
         state = self.initial[path[0]]
         violated = self._meet(state, 0)
         while not violated and len(path) <= self.task.steps:
@@ -101,15 +128,16 @@ class Walker:
             action, position, after = chosen
             path.append(position)
             self.met.steps += 1
+            self.met.taken[action] += 1
             self.checks.witness(self.met.witnesses, len(path) - 1, state, after)
             violated = self.checks.step(state, after) or self._meet(after, len(path) - 1, action)
             state = after
         if violated:
             self.met.violation = Violation(violated, tuple(path))
 
-    def _step(self, state: State) -> tuple[str, int, State] | None:
+    def _step(self, state: State) -> _Move | None:
         """The chosen step: its action, its position among the successors, and the state after it. None if no step changes the state."""
-        moving: dict[str, list[tuple[str, int, State]]] = {}
+        moving: dict[str, list[_Move]] = {}
         position = 0
         for step, after in attempts(self.protocol, state):
             self.met.coverage[step.action].evaluated += 1
@@ -118,12 +146,44 @@ class Walker:
             if isinstance(after, State):
                 self.met.coverage[step.action].enabled += 1
                 if after != state:
-                    moving.setdefault(step.action, []).append((step.action, position, after))
+                    moving.setdefault(step.action, []).append(_Move(step.action, position, after))
                 position += 1
         if not moving:
             return None
-        steps = list(moving.values())[self.draws.below(len(moving))]
+        wanted = self._planned()
+        for steps in moving.values():
+            for move in steps:
+                if move.position == wanted:
+                    return move
+        if self.guide:
+            return self._guided_step(state, [moving.get(action.name, []) for action in self.protocol.ir.actions])
+        return self._one_of(list(moving.values())[self.draws.below(len(moving))])
+
+    def _one_of(self, steps: list[_Move]) -> _Move:
         return steps[self.draws.below(len(steps))]
+
+    def _guided_step(self, state: State, by_action: list[list[_Move]]) -> _Move:
+        """The best of a few drawn steps."""
+        guide, counts = self.guide, [len(steps) for steps in by_action]
+        for number, mark in enumerate(self._marks(state)):
+            note_value(guide, number, mark, self.path, len(self.path))
+        note_actions(guide, counts, self.path, len(self.path))
+        drawn = [self._one_of(by_action[weighted_action(guide, counts)]) for _ in range(tries(guide))]
+        return min(drawn, key=self._wear)
+
+    def _wear(self, move: _Move) -> int:
+        marks = enumerate(self._marks(move.after))
+        return sum(wear(self.guide, number, mark) for number, mark in marks)
+
+    def _marks(self, state: State) -> list[int]:
+        """A number for the value of each watched variable."""
+        return [known.setdefault(state[name], len(known)) for name, known in self.marks.items()]
+
+    def _planned(self) -> int:
+        """The next number of the path, or -1 if it is left to chance."""
+        if len(self.path) < len(self.given):
+            return self.given[len(self.path)]
+        return planned(self.guide, len(self.path)) if self.guide else -1
 
     def _meet(self, state: State, depth: int, action: str = "") -> str:
         """Check a state, and note the witnesses in it."""

@@ -12,6 +12,7 @@ from model_check.explore.contract import Options, Progress, Violation, ending_in
 from model_check.explore.native import kernel, walk_kernel
 from model_check.explore.native.engine import PROGRESS_SECONDS, Batch, BatchLimit, Engine, Table, doubled
 from model_check.explore.random_walks import Task, Walked, Walker
+from model_check.explore.walk_guide import watched
 from spec.language import Protocol
 
 SLICE = 4_096
@@ -42,7 +43,10 @@ class _Walks(Engine):
         self.row, self.way = np.zeros_like(self.batch.cand), np.zeros(1 << 8, np.int64)
         self.batch_limit = BatchLimit(SLICE)
         self.notes, self.tally = self.notes_of_its_own(), np.zeros(walk_kernel.TALLY, np.int64)
-        self.draws = np.array([task.seed % (1 << 64), 0], np.uint64)
+        self.draws = np.array([task.seed % (1 << 64)], np.uint64)
+        self.guide, self.taken = np.array(task.guide(protocol), np.int64), np.zeros(actions, np.int64)
+        covers = [self.layout.cover({name}) for name in watched(protocol.ir)]
+        self.watched = np.array([cover.get(word, 0) for cover in covers for word in range(self.layout.fixed_words)], np.int64)
         self.evaluated, self.saved = self.tries_of_its_own(), self.tries_of_its_own()
         self.enabled, self.moving, self.new = (np.zeros(actions, np.int64) for _ in range(3))
         self.seen, self.reached, self.reached_before = np.zeros(witnesses, np.int64), *(np.full(witnesses, kernel.NEVER) for _ in range(2))
@@ -56,7 +60,7 @@ class _Walks(Engine):
         lacking: bool = self.code.wander(
             self.first, self.first_at, self.row, self.way, b.cand, b.cand_at, b.cand_tail, b.cand_meta, self.table.prints, self.table.limit,
             self.notes, self.tally, self.draws, self.evaluated, self.saved, self.enabled, self.moving, self.new,
-            self.seen, self.reached, self.reached_before, self.task.steps, self.task.walks, budget,
+            self.seen, self.reached, self.reached_before, self.guide, self.watched, self.taken, self.task.steps, self.task.walks, budget,
         )  # fmt: skip
         return lacking
 
@@ -94,7 +98,7 @@ class _Walks(Engine):
         if not self.notes[kernel.UNDEFINED]:
             return
         again = Walker(self.protocol, self.task)
-        again.draws.state = int(self.draws[1])
+        again.given = self.path()
         again.met.witnesses = self.witnesses(self.reached_before)
         again.walk()
         raise self.undefined(self.notes, self.state_of(self.row[: self.layout.fixed_words + self.tally[walk_kernel.TAIL]]))
@@ -115,8 +119,13 @@ class _Walks(Engine):
         met.seconds = time.perf_counter() - self.began
         met.walks, met.steps, met.distinct_states = (int(self.tally[i]) for i in (walk_kernel.WALKS, walk_kernel.STEPS, walk_kernel.KNOWN))
         met.coverage = self.coverage(self.evaluated, self.enabled, self.new)
+        met.taken = dict(zip(self.actions, map(int, self.taken), strict=True))
         met.left_scope = self.left_scope(self.evaluated)
         met.witnesses = self.witnesses(self.reached)
         found = self.bad(self.notes)
         if found is not None:
-            met.violation = Violation(found[1], tuple(int(x) for x in self.way[: int(self.tally[walk_kernel.LENGTH]) + 1]))
+            met.violation = Violation(found[1], self.path())
+
+    def path(self) -> tuple[int, ...]:
+        """The present walk: the number of its initial state, then the position of each step."""
+        return tuple(int(x) for x in self.way[: int(self.tally[walk_kernel.LENGTH]) + 1])

@@ -1,0 +1,178 @@
+"""Steers random walks to what is rare, in any spec.
+
+- **Rare actions weigh more**: those that the walks so far have seldom drawn.
+- **Each walk has its own mix.** It takes some actions hardly ever. With equal weights, crashes
+  and timeouts would end nearly every long exchange.
+- **A walk draws a few steps**, and takes the one after which the variables have the rarest values.
+- **Most walks return to a rare situation**, by the shortest known way, and go on from there.
+
+A *situation* is one value of an *aspect* of states. Each watched variable is an aspect, and so is
+the set of actions that can change the state. An engine tells values apart by *marks*: numbers of
+its own choice, not negative. A *way* is the number of an initial state, then the position of each
+step among the successors.
+
+Both engines call these functions, so those after `new_guide` keep to what `native/lowering.py`
+can compile. All that the guide knows is in one array of numbers.
+"""
+
+from __future__ import annotations
+
+from array import array
+from collections.abc import MutableSequence, Sequence
+
+from spec.language import ir
+from spec.language.types import SetType
+
+Guide = MutableSequence[int]
+
+_SPREAD = 2
+"""The shares of actions in a mix differ by so many powers of 2, or twice as many."""
+_MOST_VARIABLES = 48
+_MOST_SITUATIONS = 512
+"""The situations that are kept of one aspect."""
+_SLOTS = 1021
+"""The size of an aspect's hash table."""
+_LONGEST = 77
+"""The most numbers of a way that is kept."""
+_MOST_TRIES = 8
+_RIVALS = 32
+"""A walk returns to the rarest of up to so many random situations."""
+
+# The array has five fields, a record for each action, and a record for each aspect.
+_DICE, _ACTIONS, _ASPECTS, _GOAL, _TRIES, _HEAD = range(6)
+_DRAWN, _SHARE, _ACTION_SIZE = range(3)
+# An aspect has the number of its situations, the hash table, and a record for each situation.
+_KNOWN, _TABLE = range(2)
+_MARK, _VISITS, _LENGTH, _WAY = range(4)
+_SITUATION_SIZE = _WAY + _LONGEST
+_ASPECT_SIZE = _TABLE + _SLOTS + _MOST_SITUATIONS * _SITUATION_SIZE
+
+_PRIME, _ROOT = 2**31 - 1, 48271
+"""The guide's own random numbers are the powers of this root."""
+
+
+def watched(protocol: ir.ProtocolIR) -> list[str]:
+    """The variables that are aspects. Sets are not: nearly every set of messages is rare."""
+    names = [v.name for v in protocol.variables if not isinstance(v.type, SetType)]
+    return names[:_MOST_VARIABLES]
+
+
+def new_guide(protocol: ir.ProtocolIR, seed: int) -> Guide:
+    """A guide that has seen nothing."""
+    actions, aspects = len(protocol.actions), len(watched(protocol)) + 1
+    guide = array("q", [0]) * (_HEAD + actions * _ACTION_SIZE + aspects * _ASPECT_SIZE)
+    guide[_DICE] = 1 + seed % (_PRIME - 1)
+    guide[_ACTIONS] = actions
+    guide[_ASPECTS] = aspects
+    return guide
+
+
+def _below(guide: Guide, count: int) -> int:
+    guide[_DICE] = guide[_DICE] * _ROOT % _PRIME
+    return guide[_DICE] * count // _PRIME
+
+
+def _action(number: int) -> int:
+    return _HEAD + number * _ACTION_SIZE
+
+
+def _aspect(guide: Guide, number: int) -> int:
+    return _action(guide[_ACTIONS]) + number * _ASPECT_SIZE
+
+
+def _situation(aspect: int, number: int) -> int:
+    return aspect + _TABLE + _SLOTS + number * _SITUATION_SIZE
+
+
+def plan_walk(guide: Guide) -> None:
+    """Choose the next walk's mix of actions. Three walks of four also get a goal."""
+    for action in range(guide[_ACTIONS]):
+        guide[_action(action) + _SHARE] = 1 << _SPREAD * _below(guide, 3)
+    goal = 0
+    if guide[_aspect(guide, 0) + _KNOWN] > 0 and _below(guide, 4) > 0:
+        for _ in range(1 + _below(guide, _RIVALS)):
+            aspect = _aspect(guide, _below(guide, guide[_ASPECTS]))
+            rival = _situation(aspect, _below(guide, guide[aspect + _KNOWN]))
+            if goal == 0 or guide[rival + _VISITS] < guide[goal + _VISITS]:
+                goal = rival
+    guide[_GOAL] = goal
+    guide[_TRIES] = 1 + _below(guide, _MOST_TRIES)
+
+
+def tries(guide: Guide) -> int:
+    """How many steps the present walk draws in a state. It takes the one with the least `wear`."""
+    return guide[_TRIES]
+
+
+def planned(guide: Guide, steps: int) -> int:
+    """The number at `steps` in the way to the walk's goal. -1 once the walk is on its own."""
+    goal = guide[_GOAL]
+    if goal == 0 or steps >= guide[goal + _LENGTH]:
+        guide[_GOAL] = 0
+        return -1
+    return guide[goal + _WAY + steps]
+
+
+def note_actions(guide: Guide, moving: Sequence[int], way: Sequence[int], length: int) -> None:
+    """`note_value` for the last aspect. `moving` counts each action's steps that change the state."""
+    mark = 1
+    for action in range(guide[_ACTIONS]):
+        mark = (mark + min(1, moving[action])) * _ROOT % _PRIME
+    note_value(guide, guide[_ASPECTS] - 1, mark, way, length)
+
+
+def _slot(guide: Guide, aspect: int, mark: int) -> int:
+    """Where an aspect's hash table has the situation with a mark, or room for it."""
+    table = aspect + _TABLE
+    slot = mark % _SLOTS
+    while guide[table + slot] != 0 and guide[guide[table + slot] + _MARK] != mark:
+        slot = (slot + 1) % _SLOTS
+    return table + slot
+
+
+def wear(guide: Guide, number: int, mark: int) -> int:
+    """The logarithm of the visits to a situation. The wear of a state is the sum for its variables."""
+    situation = guide[_slot(guide, _aspect(guide, number), mark)]
+    bits = 0
+    while situation != 0 and guide[situation + _VISITS] >> bits > 0:
+        bits += 1
+    return bits
+
+
+def note_value(guide: Guide, number: int, mark: int, way: Sequence[int], length: int) -> None:
+    """Count a visit to a situation of an aspect, after the first `length` numbers of a way."""
+    aspect = _aspect(guide, number)
+    slot = _slot(guide, aspect, mark)
+    situation = guide[slot]
+    if situation == 0:
+        if length > _LONGEST or guide[aspect + _KNOWN] == _MOST_SITUATIONS:
+            return
+        situation = _situation(aspect, guide[aspect + _KNOWN])
+        guide[aspect + _KNOWN] += 1
+        guide[slot] = situation
+        guide[situation + _MARK] = mark
+        guide[situation + _LENGTH] = length
+    guide[situation + _VISITS] += 1
+    if length <= guide[situation + _LENGTH]:
+        guide[situation + _LENGTH] = length
+        for i in range(length):
+            guide[situation + _WAY + i] = way[i]
+
+
+def weighted_action(guide: Guide, moving: Sequence[int]) -> int:
+    """Choose one of the actions that have a step in `moving`. There must be one."""
+    least = 1 << 62
+    for action in range(guide[_ACTIONS]):
+        if moving[action] > 0:
+            least = min(least, guide[_action(action) + _DRAWN])
+    total = 0
+    chosen = 0
+    for action in range(guide[_ACTIONS]):
+        if moving[action] > 0:
+            rarity = 1 + 64 * (1 + least) // (1 + guide[_action(action) + _DRAWN])
+            weight = rarity * guide[_action(action) + _SHARE]
+            total += weight
+            if _below(guide, total) < weight:
+                chosen = action
+    guide[_action(chosen) + _DRAWN] += 1
+    return chosen
