@@ -121,7 +121,7 @@ def print_end(out: Console, result: EngineResult, where: str, *, full: bool) -> 
     if result.trace is not None and result.explanation is not None:
         out.print()
         print_counterexample(out, result.trace, result.explanation, full=full)
-    elif isinstance(result, Figures) and (never := [name for name, count in result.coverage.items() if count.enabled == 0]):
+    elif isinstance(result, Result) and (never := [name for name, count in result.coverage.items() if count.enabled == 0]):
         put(out, f"never taken: {', '.join(never)}", 0, style="yellow")
     out.print()
     print_verdict(out, result.verdict, where)
@@ -177,9 +177,9 @@ def reductions(result: Result) -> list[str]:
     return ["symmetry reduction"] * result.symmetry + ["partial-order reduction, dead messages dropped"] * result.eager + ["covering"] * result.cover + history
 
 
-def _print_audit(out: Console, result: Result, stats: bool) -> None:
+def _print_audit(out: Console, result: Result | Simulation, stats: bool) -> None:
     """Say that CPython has repeated a sample of a native search."""
-    if result.audited_states and result.verdict == "holds":
+    if result.audited_states and EXIT_STATUS[result.verdict] == 0:
         states = counted(result.audited_states, "state") if stats else "the states"
         put(out, f"audit: CPython agrees on a sample of {states}", 0, style="dim")
 
@@ -379,11 +379,25 @@ def print_simulation(out: Console, result: Simulation, *, full: bool = False, st
     print_origin(out, result.origin)
     walked = f"{counted(result.walks, 'walk')}, {counted(result.steps, 'step')}, {counted(result.distinct_states, 'state')}"
     put(out, f"{walked}, seed {result.seed}, {duration(result.compile_seconds + result.seconds)}", 0, style="dim")
+    _print_audit(out, result, stats)
     print_warnings(out, result)
     if stats:
         _print_coverage(out, result)
-    where = {"violated": f"{result.property} in walk {result.walks}; a shorter run may exist", "inconclusive": f"stopped: {result.stopped}"}
-    print_end(out, result, where.get(result.verdict, "in these walks; other runs were not checked"), full=full)
+    print_end(out, result, _after_walks(result), full=full)
+
+
+def _after_walks(result: Simulation) -> str:
+    """The meaning of the verdict on random walks."""
+    if result.trace is not None:
+        return f"{result.property} in walk {result.walks}; a shorter run may exist"
+    if result.stopped:
+        return f"stopped: {result.stopped}"
+    missed = {"not checked": result.not_checked, "never taken": result.never_taken, "never reached": result.never_reached}
+    named = "".join(f"; {what}: {', '.join(names)}" for what, names in missed.items() if names)
+    if result.objection:
+        return f"{result.objection}; mark one with @invariant{named}"
+    advice = " (raise --walks, --steps or the scope)" if result.never_taken or result.never_reached else ""
+    return f"in these walks; other runs were not checked{named}{advice}"
 
 
 def print_next(out: Console, text: str) -> None:

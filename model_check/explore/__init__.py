@@ -19,7 +19,7 @@ nothing else is assumed of it.
 **Liveness** (`liveness`) needs all steps between the states. It is checked after safety, and only if a spec has temporal properties.
 
 **Random walks** (`random_walks.py`) are for scopes that are too large to explore. They find violations and never show their
-absence. An action is chosen at random among those that change something, then one of its steps. A seed gives the same walks in
+absence. `walk_guide.py` steers them to rare actions and rare values. A seed gives the same walks in
 both explorers.
 
 **Reductions** are in `reduction`. A protocol names those that the command line uses by default (`default_reductions`). For Raft

@@ -73,6 +73,8 @@ class Walked(Figures):
     steps: int = 0
     taken: dict[str, int] = field(default_factory=dict)
     """How many steps each action has taken."""
+    audited_states: int = 0
+    """The number of states in which CPython has repeated the work of compiled code."""
 
 
 class _Move(NamedTuple):

@@ -3,17 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
+from model_check.behaviour.evaluation import guarded
+from model_check.behaviour.gate import Grounds
 from model_check.behaviour.trace import Origin, replay_path
 from model_check.behaviour.verdict import EngineResult, Verdict, check_names, confirm, resolve_names
+from model_check.explore.audit.reference import AuditError
 from model_check.explore.check import ENGINES
 from model_check.explore.contract import Progress, interruptible, with_some_engine
+from model_check.explore.liveness.graph import temporal
 from model_check.explore.random_walks import Task, Walked
 from model_check.explore.random_walks import walk as walk_by_interpreter
 from spec.language import IonianError, Protocol
 from spec.language.protocol import refresh
+
+_SECOND_OPINION = 20_000
+"""The steps in which the interpreter looks for a violation after an audit has failed."""
 
 
 @dataclass(kw_only=True, repr=False)
@@ -22,6 +29,24 @@ class Simulation(EngineResult, Walked):
 
     engine: str
     seed: int
+    uniform: bool = False
+    properties: tuple[str, ...] = ()
+    not_checked: tuple[str, ...] = ()
+    """The temporal properties: no finite walk decides them."""
+
+    def grounds(self) -> Grounds:
+        """What the walks checked, for the gate."""
+        return Grounds(judged=self.distinct_states, unit="state", checked=self.properties)
+
+    @property
+    def never_taken(self) -> tuple[str, ...]:
+        """The actions of which no walk took a step. A walk takes only steps that change the state."""
+        return tuple(name for name, steps in self.taken.items() if not steps)
+
+    @property
+    def never_reached(self) -> tuple[str, ...]:
+        """The witnesses that no walk reached."""
+        return tuple(name for name, depth in self.witnesses.items() if depth is None)
 
     @property
     def verdict(self) -> Verdict:
@@ -31,8 +56,9 @@ class Simulation(EngineResult, Walked):
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
         figures = ("walks", "steps", "distinct_states", "seconds", "compile_seconds")
-        found = ("explanation", "trace", "coverage", "witnesses")
-        return self.select("engine", "seed", "verdict", "stopped", *figures, *found, property=self.property or None)
+        found = ("explanation", "trace", "coverage", "witnesses", "taken", "never_taken", "never_reached", "warnings")
+        grounds = ("uniform", "properties", "not_checked", "objection", "audited_states")
+        return self.select("engine", "seed", "verdict", "stopped", *figures, *found, *grounds, property=self.property or None)
 
 
 def simulate(
@@ -44,9 +70,11 @@ def simulate(
     steps: int = 100,
     properties: tuple[str, ...] | None = None,
     progress: Callable[[Progress], None] | None = None,
+    uniform: bool = False,
 ) -> Simulation:
     """Walk at random from the initial states, and check every property on every step. A seed gives the same walks in both engines.
 
+    The walks prefer what is rare (`walk_guide.py`). With `uniform`, each possible action is as likely as any other.
     Raises IonianError for arguments that do not fit the protocol, and SpecError if an expression of the spec has no value.
     """
     refresh(protocol)
@@ -54,12 +82,29 @@ def simulate(
     if walks < 1 or steps < 1:
         raise IonianError(f"walks ({walks}) and steps ({steps}) must be at least 1")
     chosen = None if properties is None else resolve_names(protocol, "property", properties)
-    return with_some_engine(engine, lambda able: _simulate(protocol, able, Task(seed, walks, steps, chosen, progress)))
+    with guarded(protocol, "init", None):
+        if not protocol.initial_states():
+            raise protocol.ir.init.place.error("there is no initial state in this scope; weaken the guards of `init`, or raise the scope")
+    task = Task(seed, walks, steps, chosen, progress, guided=not uniform)
+    try:
+        return with_some_engine(engine, lambda able: _simulate(protocol, able, task))
+    except AuditError as error:
+        steps = min(steps, _SECOND_OPINION)
+        result = _simulate(protocol, "interpreter", replace(task, steps=steps, walks=min(walks, _SECOND_OPINION // steps)))
+        if result.trace is None:
+            raise
+        result.warnings.append(f"the audit finds that {error.finding}. The interpreter has answered instead; please report this as a bug.")
+        return result
 
 
 def _simulate(protocol: Protocol, engine: str, task: Task) -> Simulation:
     met = interruptible(lambda: _walk(engine)(protocol, task), Walked())
-    result = Simulation(**vars(met), origin=Origin.of(protocol), engine=engine, seed=task.seed)
+    result = Simulation(**vars(met), origin=Origin.of(protocol), engine=engine, seed=task.seed, uniform=not task.guided)
+    if task.properties is None:
+        result.properties = tuple(p.name for p in protocol.ir.safety_properties)
+        result.not_checked = tuple(p.name for p in temporal(protocol))
+    else:
+        result.properties = task.properties
     if met.violation is not None:
         result.trace, result.explanation = confirm(protocol, met.violation.property, replay_path(protocol, met.violation.path))
     return result
@@ -68,6 +113,6 @@ def _simulate(protocol: Protocol, engine: str, task: Task) -> Simulation:
 def _walk(engine: str) -> Callable[[Protocol, Task], Walked]:
     if engine == "interpreter":
         return walk_by_interpreter
-    from model_check.explore.native import walk  # noqa: PLC0415  # only native runs need LLVM
+    from model_check.explore.native.audited_walks import audited_walk  # noqa: PLC0415  # only native runs need LLVM
 
-    return walk
+    return audited_walk

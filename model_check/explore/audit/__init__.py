@@ -9,6 +9,7 @@ depend on the number of workers. Work is counted, not timed, so an audit is repe
 - `covering.py`: checks the covers that a search with covering names (`native/covering/probe.py`).
 - `search.py`: runs the next two parts after a search of any engine.
 - `reductions.py`: tests what symmetry and `--eager` assume.
+- `walks.py`: the same comparison for the steps of random walks.
 - `lost_steps.py`: follows steps that leave the scope only while they calculate.
 
 After a disagreement, the verdict is never green. A short search by the interpreter, without

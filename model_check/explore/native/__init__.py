@@ -62,7 +62,7 @@ Also in this folder:
 - `runtime.py`, `engine.py`, `chunks.py`: hashing, the table of fingerprints, and the stored states.
 - `cache.py`: machine code on disk (`behaviour/cache_folder.py` says where).
 - `saved.py`, `upgrade.py`, `visited.py`, `late.py`, `wide_kernel.py`: searches on disk or on many machines.
-- `random_walks.py`, `walk_kernel.py`: random walks.
+- `random_walks.py`, `walk_kernel.py`, `audited_walks.py`: random walks, and the sample for their audit.
 - `state_graph.py`: the graph for liveness.
 """
 

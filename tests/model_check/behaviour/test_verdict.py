@@ -42,7 +42,8 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
         pytest.param(
             lambda protocol: simulate(protocol, engine="interpreter"),
             BROKEN,
-            "engine seed walks steps distinct_states compile_seconds property explanation trace coverage witnesses",
+            "engine seed walks steps distinct_states compile_seconds property explanation trace coverage witnesses"
+            " taken never_taken never_reached warnings uniform properties not_checked objection audited_states",
             id="simulate",
         ),
         pytest.param(
