@@ -7,7 +7,7 @@ from rich.text import Text
 
 from ionian.report.bounded import not_checked, print_counterexample_to_induction
 from ionian.report.check import print_verdict, put
-from ionian.report.cross_check import print_cross_check, print_refutation, refuted
+from ionian.report.cross_check import MISSED, print_cross_check, print_refutation, refuted
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.trace import scope_option
 from model_check.behaviour.wording import counted, duration, number
@@ -40,7 +40,7 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         _print_extent(out, proof)
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
         print_refutation(out, proof.cross_check.refutation)
-    command = _print_open(out, proof)
+    command = "" if proof.verdict == "violated" else _print_open(out, proof)
     if proof.verdict == "partly_proved":
         if any(f.obligation.action not in (INITIATION, IMPLICATION) for f in proof.outcomes):
             put(out, "assumed: all lemmas hold before the step", 0)
@@ -135,7 +135,7 @@ def _print_small_step(out: Console, protocol: type[Protocol], without: frozenset
 
 def _meaning(proof: Proof) -> str:
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
-        return refuted(proof.cross_check.refutation)
+        return refuted(proof.cross_check.refutation, "no lemma can complete the proof" if proof.open else MISSED)
     temporal = () if proof.selection.lemmas else temporal_names(proof.protocol.ir)
     if proof.cross_check is not None and not proof.cross_check.states:
         return f"{proof.objection} in small scopes; weaken the guards of `init`, or give the spec a `default_scope` that has one"

@@ -74,7 +74,7 @@ class Proof:
     seconds: float
     stopped: str = ""
     cross_check: CrossCheck | None = None
-    """CPython's search of small scopes. It runs if the solver has discharged all obligations."""
+    """CPython's search of small scopes. An open proof has it only if it found a violation."""
 
     @property
     def objection(self) -> str:
@@ -92,7 +92,7 @@ class Proof:
     def verdict(self) -> str:
         """`proved`: the selected lemmas hold in every reachable state. `partly_proved`: only the selected actions were checked.
 
-        `not_proved`: some obligation has a counterexample to induction. `violated`: CPython refutes what the solver proved.
+        `not_proved`: some obligation has a counterexample to induction. `violated`: CPython has found a run that violates a property.
         """
         if self.cross_check is not None and self.cross_check.refutation is not None:
             return "violated"
@@ -238,12 +238,29 @@ def prove(
             found.pop(obligation, None)
     outcomes = tuple(found.get(o) or Discharge(o, "not tried") for o in wanted)
     proof = Proof(protocol, outcomes, selection, removed, limits, time.perf_counter() - began, stopped)
-    if proof.verdict != "proved":
-        return proof
     try:
-        return replace(proof, cross_check=search_small_scopes(protocol, {o.lemma for o in wanted}, removed, limits.seed))
+        return replace(proof, cross_check=_cross_check(proof))
     except KeyboardInterrupt:
         return replace(proof, stopped="interrupted")
+
+
+def _cross_check(proof: Proof) -> CrossCheck | None:
+    """CPython's search before PROVED. For an open proof: a run that violates one of the spec's own properties, if CPython finds one.
+
+    A wrong lemma, a removed rule and a single action are questions about the proof. Their answer is the open obligation.
+    """
+    protocol, seed = proof.protocol, proof.limits.seed
+    names = {outcome.obligation.lemma for outcome in proof.outcomes}
+    if proof.verdict == "proved":
+        return search_small_scopes(protocol, names, proof.without, seed)
+    own = names.intersection(p.name for p in protocol.ir.safety_properties if not p.topic)
+    if not own or proof.stopped or proof.without or proof.selection.actions:
+        return None
+    try:
+        found = cross_check(small_scopes(protocol), Claim(own), seed=seed)
+    except SpecError:
+        return None  # an obligation `defined` reports an expression without a value
+    return found if found.refutation else None
 
 
 def _next_level(protocol: type[Protocol], wanted: Sequence[Obligation], found: Mapping[Obligation, Discharge]) -> list[Obligation]:

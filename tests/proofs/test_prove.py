@@ -348,7 +348,7 @@ CAN_BE_TAKEN = {PaxosProof: Scope(acceptor=2, ballot=2, value=2), RaftProof: Sco
 @pytest.mark.parametrize("protocol", CAN_BE_TAKEN)
 def test_every_action_can_be_taken_where_all_lemmas_hold(protocol: type[Protocol]) -> None:
     """In a run: each action is enabled in a state that satisfies every lemma."""
-    result = simulate(protocol(CAN_BE_TAKEN[protocol]), seed=6, walks=60, steps=40, engine="interpreter")
+    result = simulate(protocol(CAN_BE_TAKEN[protocol]), seed=6, walks=60, steps=40, engine="interpreter", uniform=True)
     assert result.verdict == "no violation found", "the lemmas hold all along"
     assert all(coverage.enabled for coverage in result.coverage.values())
 

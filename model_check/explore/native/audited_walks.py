@@ -50,9 +50,12 @@ class _AuditedWalks(_Walks):
 
     def _wander(self, budget: int) -> bool:
         steps = int(self.tally[walk_kernel.STEPS])
-        between_walks = self.tally[walk_kernel.LENGTH] in (kernel.NONE, self.task.steps)
-        if steps < self._pause or between_walks:
-            return super()._wander(min(budget, max(1, self._pause - steps)))
+        if steps < self._pause or not budget:
+            return super()._wander(min(budget, self._pause - steps))
+        if self.tally[walk_kernel.LENGTH] in (kernel.NONE, self.task.steps):
+            lacks_room = super()._wander(1)  # begins the next walk, if there is one
+            if self.tally[walk_kernel.LENGTH] != 0:
+                return lacks_room
         before = self._present()
         if super()._wander(1):
             return True

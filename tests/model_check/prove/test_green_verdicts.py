@@ -163,7 +163,8 @@ def shown(printer, result):
 @pytest.mark.parametrize("case", FALSE_CLAIMS)
 def test_the_solver_alone_does_not_prove_a_false_claim(load, prove, case):
     found = prove(load(FALSE_CLAIMS[case]))
-    assert (found.verdict, found.cross_check) == ("not_proved", None)
+    assert [each.result for each in found.open] == ["sat"]
+    assert found.verdict == ("not_proved" if "abstract" in case else "violated")
 
 
 @pytest.mark.parametrize("case", FALSE_CLAIMS)
