@@ -30,13 +30,14 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
             BROKEN,
             "ignored vacuous needs_history scope_ends endless_ends "
             "engine symmetry eager bounds properties distinct_states generated_states depth compile_seconds memory collision_chance"
-            " property explanation trace coverage witnesses warnings",
+            " property explanation trace coverage witnesses warnings search cover objection not_checked unjudged hidden audited_states",
             id="check",
         ),
         pytest.param(
             lambda protocol: refine(protocol, Consensus, engine="interpreter"),
             SMALL,
-            "abstract mapping engine symmetry eager max_depth distinct_states transitions depth compile_seconds trace images ignored warnings",
+            "abstract mapping engine symmetry eager max_depth distinct_states transitions depth compile_seconds trace images ignored warnings"
+            " cover objection hidden audited_states",
             id="refine",
         ),
         pytest.param(
