@@ -12,6 +12,7 @@ import linecache
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from typing import Any
 
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, ill_typed
@@ -56,8 +57,11 @@ class Focus:
 
     def can_evaluate(self, part: ast.expr) -> bool:
         """Whether a part has a value here. In `any(self.on[s] for s in Switch)`, `self.on[s]` has none."""
-        inner = {n.target.id for n in ast.walk(self.node) if isinstance(n, ast.comprehension) and isinstance(n.target, ast.Name)}
-        return not any(isinstance(n, ast.Name) and n.id in inner for n in ast.walk(part))
+        return not any(isinstance(n, ast.Name) and n.id in self._inner for n in ast.walk(part))
+
+    @cached_property
+    def _inner(self) -> set[str]:
+        return {n.target.id for n in ast.walk(self.node) if isinstance(n, ast.comprehension) and isinstance(n.target, ast.Name)}
 
 
 def explain(protocol: Protocol, name: str, state: State, after: State | None = None, *, arguments: tuple[Any, ...] = ()) -> Explanation:

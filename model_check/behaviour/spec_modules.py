@@ -42,7 +42,7 @@ class _Loaded:
 
 _loaded: dict[Path, _Loaded] = {}
 _imported: dict[str, ModuleType] = {}
-"""The modules that the last spec has imported, by their names in `sys.modules`."""
+"""The modules that specs have imported, by their names in `sys.modules`."""
 
 
 class _Importer:
@@ -101,15 +101,11 @@ def import_file(file: Path) -> ModuleType:
 
 @contextmanager
 def _importing(folder: Path, package: Path | None) -> Iterator[_Importer]:
-    # Another folder may have files of the same names. The loader brings back what is still valid.
-    for name, module in _imported.items():
-        if sys.modules.get(name) is module:
-            del sys.modules[name]
-    _imported.clear()
     importlib.invalidate_caches()
     importer = _Importer()
     above = [str(package.parent)] if package and str(package.parent) not in sys.path else []
     sys.path[:] = [str(folder), *sys.path, *above]
+    _forget_names(package)
     sys.meta_path.insert(sys.meta_path.index(PathFinder), importer)
     try:
         yield importer
@@ -119,6 +115,24 @@ def _importing(folder: Path, package: Path | None) -> Iterator[_Importer]:
             with suppress(ValueError):
                 sys.path.remove(entry)
         _imported.update({name: sys.modules[name] for name in importer.names if name in sys.modules})
+
+
+def _forget_names(package: Path | None) -> None:
+    """Free the names that this spec could import: they may mean other files now, or changed ones.
+
+    The loader brings back the modules that are still valid.
+    """
+    for name, module in list(_imported.items()):
+        top = name.partition(".")[0]
+        if PathFinder.find_spec(top) or (package and top == _spare_name(package)):
+            del _imported[name]
+            if sys.modules.get(name) is module:
+                del sys.modules[name]
+
+
+def _spare_name(package: Path) -> str:
+    """A name for a package whose own is taken, as `spec` is by Ionian."""
+    return f"ionian_package_{hashlib.sha256(bytes(package)).hexdigest()[:8]}"
 
 
 def _execute(name: str, path: Path, importer: _Importer) -> ModuleType:
@@ -153,8 +167,7 @@ def _name_in_package(path: Path, root: Path, importer: _Importer) -> str:
         found = importlib.util.find_spec(root.name) if root.name.isidentifier() else None
         if found and list(found.submodule_search_locations or ()) == [str(root)] and root.name not in sys.modules:
             return ".".join((root.name, *inner))
-    # The folder's own name is taken, as `spec` is by Ionian.
-    name = f"ionian_package_{hashlib.sha256(bytes(root)).hexdigest()[:8]}"
+    name = _spare_name(root)
     importer.names.append(name)
     if (root / "__init__.py").is_file():
         _execute(name, root / "__init__.py", importer)

@@ -42,7 +42,8 @@ class RefinementResult(Result):
 def mapping_to(protocol: type[Protocol], abstract: type[Protocol]) -> ir.Refinement:
     """The refinement mapping from a protocol to an abstract one. Raises IonianError if there is none."""
     for found in protocol.ir.refinements:
-        if found.target is abstract:
+        # A file that Python has imported is another module when a command names its path.
+        if found.target is abstract or getattr(found.target, "syntax_tree", None) is abstract.syntax_tree:
             return found
     there = ", ".join(r.target.__name__ for r in protocol.ir.refinements)
     others = f" (it maps to {there})" if there else ""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 from typing import Any
 
 from spec.language.ir import expressions as e
@@ -17,15 +18,24 @@ def is_variable(expr: Expr) -> bool:
 
 def children(node: object) -> tuple[object, ...]:
     """Direct sub-expressions, binders, domains and statements of an IR node (helpers are not entered)."""
-    if not hasattr(node, "__dataclass_fields__") or isinstance(node, (Type, e.Place, e.Helper, Procedure)):
-        return ()
     found: list[object] = []
-    for name in node.__dataclass_fields__:
+    for name in _fields(type(node)):
         value = getattr(node, name)
         for item in value if isinstance(value, tuple) else (value,):
-            if isinstance(item, (Expr, Statement, e.Domain, e.Binder)):
+            if isinstance(item, _PARTS):
                 found.append(item)
     return tuple(found)
+
+
+_PARTS = (Expr, Statement, e.Domain, e.Binder)
+
+
+@functools.cache
+def _fields(kind: type) -> tuple[str, ...]:
+    """The fields of a class that may hold children."""
+    if issubclass(kind, (Type, e.Place, e.Helper, Procedure)):
+        return ()
+    return tuple(name for name in getattr(kind, "__dataclass_fields__", ()) if name not in ("type", "place"))
 
 
 def walk(node: object, into_helpers: bool = True) -> list[object]:

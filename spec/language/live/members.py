@@ -84,6 +84,8 @@ class Members:
                 continue
             if ast.unparse(item.annotation).partition("[")[0].endswith(("ClassVar", "Final")):
                 continue
+            if item.value is not None and ast.unparse(item.annotation) == "int":
+                continue  # a fixed number
             name = item.target.id
             if issubclass(owner, self.base) or (item.value is None and self._left_to_mixin(name)):
                 yield Declaration(name, owner, text.source, item, text.tree.body[i + 1 : i + 2])

@@ -15,16 +15,7 @@ from spec.language.types import EnumType, RecordType, SortType, Type
 
 _OF_ALL = ("eq", "ne", "getattribute")
 _OF_NUMBERS = ("add", "sub", "mul", "floordiv", "mod")
-_OF_SORTS = (
-    *("new", "lt", "le", "gt", "ge", "int", "index", "neg", "iadd", "isub"),
-    *_OF_NUMBERS,
-    *(f"r{name}" for name in _OF_NUMBERS),
-)
-_FIXED = {
-    SortType: {f"__{name}__" for name in (*_OF_ALL, *_OF_SORTS)} | {"greatest", "number"},
-    EnumType: {f"__{name}__" for name in _OF_ALL},
-    RecordType: {f"__{name}__" for name in (*_OF_ALL, "new", "init", "post_init")},
-}
+_OF_ORDERS = ("lt", "le", "gt", "ge", "int", "index", "neg", "iadd", "isub")
 _FIXED_IN_METACLASSES = {"__iter__", "__len__", "__call__"}
 _TRUSTED_MODULES = ("builtins", "enum", "abc", "spec.language.values")
 
@@ -33,10 +24,25 @@ def compare_types(types: list[Type], protocol: Place) -> None:
     """Raise SpecError if a class would not behave as its type says."""
     for type_ in types:
         if isinstance(type_, SortType | EnumType | RecordType):
-            _refuse_overrides(type_.cls, _FIXED[type(type_)], protocol)
+            _refuse_overrides(type_.cls, _fixed(type_), protocol)
             _refuse_overrides(type(type_.cls), _FIXED_IN_METACLASSES, protocol)
         if isinstance(type_, RecordType):
             _compare_fields(type_, protocol)
+
+
+def _fixed(type_: SortType | EnumType | RecordType) -> set[str]:
+    """The members of a class that Python would use when it runs a spec."""
+    special, plain = [*_OF_ALL], set()
+    if isinstance(type_, RecordType):
+        special += ["new", "init"]
+        if "__init__" in vars(type_.cls):  # that of a plain dataclass
+            special.append("post_init")
+    elif isinstance(type_, SortType):
+        special.append("new")
+        plain.add("greatest" if type_.ordered else "number")
+        if type_.ordered:
+            special += [*_OF_ORDERS, *_OF_NUMBERS, *(f"r{name}" for name in _OF_NUMBERS)]
+    return plain | {f"__{name}__" for name in special}
 
 
 def _refuse_overrides(cls: type, fixed: set[str], protocol: Place) -> None:

@@ -109,6 +109,10 @@ def induction(case: Case) -> str:
     return _quiet(result)
 
 
+class Open(Exception):
+    """Ends a proof at its first open obligation."""
+
+
 def unbounded(case: Case) -> str:
     """`prove`, in this process, until an obligation stays open. The one that CPython refutes comes first."""
     false = None
@@ -120,18 +124,18 @@ def unbounded(case: Case) -> str:
         for obligation in sorted(obligations, key=lambda each: each != false):
             note(outcome := prover.discharge(obligation))
             if not outcome.discharged:
-                return
+                raise Open
             assert obligation != false, f"Z3 proves {false}"
+        raise AssertionError("Z3 proves all obligations")
 
     try:
         with mock.patch.object(proof, "discharge_all", discharge_here):
             result = proof.prove(lambda: type(case.protocol), without=tuple(case.protocol.without), limits=Limits(0.2))
+    except Open:
+        return "not_proved"
     except SpecError as error:
-        if "is undefined" in str(error):
-            raise AssertionError(f"only the cross-check has found it: {error}") from error
-        return "refused"
-    assert result.verdict != "proved", "PROVED"
-    assert result.cross_check is None, "only the cross-check has found the violation"
+        return "undefined" if "is undefined" in str(error) else "refused"
+    assert result.verdict != "proved", "PROVED without an obligation"
     return result.verdict
 
 

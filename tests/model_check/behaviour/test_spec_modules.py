@@ -11,7 +11,9 @@ import pytest
 
 from ionian import SpecError, check, refine
 from ionian.cli.watch import _texts
-from model_check.behaviour.specs import find_protocol
+from model_check.behaviour.specs import file_of, find_protocol
+from model_check.explore.refine import mapping_to
+from model_check.prove.houdini import with_templates
 
 COUNTER = """
 from ionian import *
@@ -102,6 +104,7 @@ def test_a_refinement_in_two_files(module, order, tmp_path):
     (tmp_path / "same.py").write_text(SAME.format(module=module))
     found = {name: find_protocol(str(tmp_path / name)) for name in order}
     assert refine(found["same.py"](), found["counter.py"], engine="interpreter").verdict == "holds"
+    assert issubclass(with_templates(found["same.py"])[0], found["counter.py"]), "--suggest imports them by name"
 
 
 @pytest.mark.parametrize("folder", ["my_specs", "spec", "my-specs.d"])
@@ -117,3 +120,8 @@ def test_relative_imports(folder, is_package, head, tmp_path):
     edit_behind_bytecode(root / "counter_limit.py", "3", "6")
     assert verdict(path) == "violated"
     assert root / "counter_limit.py" in _texts(path), "--watch must see it"
+
+
+def test_a_shipped_spec_by_its_path_is_the_target_of_a_mapping():
+    by_path = find_protocol(str(file_of("consensus")))
+    assert mapping_to(find_protocol("voting"), by_path).target is find_protocol("consensus")

@@ -119,6 +119,7 @@ BROKEN = {
     "constant rebound": lock(below="SEATS = 2"),
     "constant rebound in a script": lock(below="taken = SEATS = 2"),
     "constant of a subclass": variant("SPARE = 1"),
+    "constant with a type": variant("SPARE: int = 1"),
     "constant of the class rebound": lock(below="Lock.SPARE = 1"),
     "builtin hidden below": lock(below="max = min"),
     "assigned in the class": lock(inside="acquire = grab"),
@@ -155,6 +156,7 @@ SOUND = {
     "switch": lock("CAREFUL = True", "@invariant\ndef careful(self) -> bool: return CAREFUL"),
     "record twice": with_value("@record\nclass R:\n    a: Node\n@record\nclass R:\n    b: bool", "R(True).b"),
     "record with a method": with_value("@record\nclass R:\n    b: bool\n    def __str__(self): return 'r'", "R(True)"),
+    "sort that sorts": lock("Node.__lt__ = lambda a, b: a.number < b.number"),
     "frozen dataclass": with_value("@dataclasses.dataclass(frozen=True)\nclass R:\n    b: bool", "R(True)"),
     "enumeration of numbers": with_value("class E(enum.IntEnum):\n    A = 1", "E.A"),
 }
