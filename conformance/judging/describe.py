@@ -87,6 +87,8 @@ def _effect(fault: faults.Fault) -> str:
             return f"clock of n{host} {factor:g} times slower"
         case faults.Transfer(target=target):
             return f"leadership transferred to n{target}"
+        case faults.StrandLeader():
+            return "the leader cut off, with a slow clock; all other clocks fast"
         case faults.ChangeMembers(voters=voters, learners=learners):
             also = f", with learners {node_names(learners)}" if learners else ""
             return f"change to voters {node_names(voters)} requested{also}"

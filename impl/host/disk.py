@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sized
 from typing import Generic, Protocol, TypeVar
 
 Storage = TypeVar("Storage")
@@ -14,9 +14,9 @@ Write_contra = TypeVar("Write_contra", contravariant=True)
 class Disk(Protocol[Storage_co, Write_contra]):
     """What a host needs of a disk.
 
-    The host queues writes at BeginWrite, and calls `sync` at FinishWrite. In between, another
+    The host queues writes at BeginWrite, and then calls `sync` at FinishWrite. In between, another
     thread may make the queue durable, so that `sync` need not wait. The node goes on reading
-    `storage` meanwhile: change it only in `sync`.
+    meanwhile: change `storage`, and empty `unsynced`, only in `sync`.
     """
 
     @property
@@ -26,8 +26,9 @@ class Disk(Protocol[Storage_co, Write_contra]):
     def write(self, write: Write_contra, /) -> None:
         """Queue a write, without waiting. Writes must become durable in this order."""
 
-    def has_unsynced(self) -> bool:
-        """Whether any write is queued."""
+    @property
+    def unsynced(self) -> Sized:
+        """The queued writes."""
 
     def sync(self) -> None:
         """Return when all writes are durable, and `storage` shows them. An error stops the host."""
@@ -55,14 +56,8 @@ class MemoryDisk(Generic[Storage, Write]):
         """Queue a write."""
         self.unsynced.append(write)
 
-    def has_unsynced(self) -> bool:
-        """Whether any write is queued."""
-        return bool(self.unsynced)
-
     def sync(self) -> None:
         """Finish all queued writes."""
-        if not self.unsynced:
-            return
         for write in self.unsynced:
             self._put(self.storage, write)
         self.unsynced = []

@@ -179,7 +179,7 @@ class Host(ABC):
 
     def must_sync(self) -> bool:
         """Whether the write that `begin_write` has started takes the time of a disk."""
-        return self.disk.has_unsynced()
+        return len(self.disk.unsynced) > 0
 
     @abstractmethod
     def finish_write(self) -> list[Any]:
@@ -213,7 +213,8 @@ class Host(ABC):
             self._up()
             raise ValueError(f"n{self.id} has no write under way; call begin_write first")
         try:
-            self.disk.sync()
+            if self.disk.unsynced:
+                self.disk.sync()
         except Exception:
             self.crash()  # nobody knows what is on the disk now, so the node must say no more
             raise

@@ -152,6 +152,11 @@ class Drift(LastingFault):
 
 
 @dataclass(frozen=True)
+class StrandLeader(LastingFault):
+    """The worst case for a lease: whoever leads is cut off, its clock is slow, and all others are fast."""
+
+
+@dataclass(frozen=True)
 class Transfer(Fault):
     """An operator transfers leadership to a host."""
 

@@ -12,8 +12,8 @@ from random import Random
 from typing import Any, Final
 
 from impl.simulation.cluster import Cluster
-from impl.simulation.faults import ChangeMembers, Compact, Crash, Drift, Fault, OneWay, Partition, SlowDisk, Transfer, Unreliable
-from impl.simulation.latency import MILLISECOND, Exponential
+from impl.simulation.faults import ChangeMembers, Compact, Crash, Drift, Fault, OneWay, Partition, SlowDisk, StrandLeader, Transfer, Unreliable
+from impl.simulation.latency import MILLISECOND, SECOND, Exponential
 from impl.simulation.network import Link
 
 LENGTHS: Final = (1 * MILLISECOND, 4_000 * MILLISECOND)
@@ -128,6 +128,13 @@ def draw_changes(seed: int, hosts: tuple[int, ...], duration: int) -> tuple[Faul
         schedule.append(ChangeMembers(now, tuple(voters), tuple(learners)))
         now += 1 + int(random.expovariate(1 / interval))
     return tuple(schedule)
+
+
+def draw_strandings(seed: int, duration: int) -> tuple[Fault, ...]:
+    """Every two seconds, the leader is stranded for one. Random faults seldom test a lease."""
+    first = Random(f"strandings of {seed}").randrange(SECOND // 2, SECOND)
+    starts = range(first, duration, 2 * SECOND)
+    return tuple(StrandLeader(at, min(at + SECOND, duration)) for at in starts)
 
 
 def with_leases(seed: int, cluster: Cluster) -> Cluster:

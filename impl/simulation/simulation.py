@@ -209,8 +209,9 @@ class Simulation:
         """Fulfil the caller's duties, as far as they take no time."""
         if host.completed or host.answered:
             self.clients.collect(host)
+        enter = self.enter
         while host.has_work():
-            sent = self.enter(host, self._begins[host.id] if host.observer is None else BeginWrite(host.id, []))
+            sent = enter(host, self._begins[host.id] if host.observer is None else BeginWrite(host.id, []))
             if sent:
                 self._send(sent)
             if not host.must_sync():
@@ -264,6 +265,8 @@ class Simulation:
             self.schedule(fault.until - self.now, self._fault_ends, 0, fault)
         if isinstance(fault, faults.ChangeMembers):
             self.operator.want(fault.voters, fault.learners)
+        elif isinstance(fault, faults.StrandLeader):
+            self._strand_leader(fault.until)
         fault.begin(self)
 
     def crash_while_writing(self, host: int, surviving: int) -> None:
@@ -281,6 +284,12 @@ class Simulation:
         found = self.hosts[host]
         if isinstance(found, RaftHost) and found.can_compact():
             self.handle(Compact(host, found.applied_index))
+
+    def _strand_leader(self, until: int) -> None:
+        leaders = tuple(n for n, host in self.hosts.items() if getattr(host.node, "leader", None) == n)
+        self.inject(faults.Partition(self.now, until, leaders))
+        for n in self.hosts:
+            self.inject(faults.Drift(self.now, until, n, 8.0 if n in leaders else 0.5))
 
     def transfer(self, target: int) -> None:
         """Let each leader of Raft hand over to the target."""

@@ -22,7 +22,7 @@ from impl.simulation.faults import Fault
 from impl.simulation.history import Operation as ClientOperation
 from impl.simulation.history import to_text
 from impl.simulation.latency import SECOND
-from impl.simulation.nemesis import KINDS, draw_changes, draw_cluster, draw_faults, draw_outage, with_leases
+from impl.simulation.nemesis import KINDS, draw_changes, draw_cluster, draw_faults, draw_outage, draw_strandings, with_leases
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import READS, Workload
 from ionian.cli.files import output_option, write_json
@@ -215,7 +215,9 @@ def _run(
     schedule = list(draw_faults(seed, cluster.ids, seconds * SECOND, [kind for kind in faults if kind != _MEMBERS]))
     if cluster.spares:
         schedule += draw_changes(seed, cluster.ids, seconds * SECOND)
-        schedule.sort(key=lambda fault: fault.at)
+    if "lease_ticks" in cluster.settings and {"partition", "drift"} <= set(faults):
+        schedule += draw_strandings(seed, seconds * SECOND)
+    schedule.sort(key=lambda fault: fault.at)
     tracer = None if traced is None else TraceLines(traced.append, cluster.ids)
     simulation = Simulation(cluster, workload, schedule, seed, tracer=tracer)
     try:

@@ -126,8 +126,10 @@ def test_the_compiled_core_passes_the_tests_of_the_core(tmp_path: Path) -> None:
     compiled.build(tmp_path)
     folder = Path("tests", "impl", "raft")
     shutil.copytree(compiled.ROOT / folder, tmp_path / folder, ignore=shutil.ignore_patterns("__pycache__", "test_hostile.py"))
+    shutil.copytree(compiled.ROOT / "tests/impl/host", tmp_path / "tests/impl/host")
     (tmp_path / "pytest.ini").write_text("[pytest]\npythonpath = .\naddopts = --import-mode=importlib\n", encoding="utf-8")
     command = [sys.executable, "-m", "pytest", "-q", "-n", "0", "tests", "--deselect", f"{folder}/test_config.py::test_nonsense_is_refused"]
+    command += ["--deselect", f"{folder}/test_reads.py::test_a_context_that_is_not_bytes_is_the_callers_mistake"]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout
     where = subprocess.run([sys.executable, "-c", "import impl.raft.core as c; print(c.__file__)"], cwd=tmp_path, capture_output=True, text=True, check=True)

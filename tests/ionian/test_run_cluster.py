@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from impl.raft import Raft, reads
+from impl.raft import Raft, membership, reads
 from impl.raft.log import Log
 from impl.simulation.simulation import Simulation
 from ionian.cli.main import run
@@ -135,3 +135,25 @@ def test_a_mistake_is_one_message(arguments, message, capsys):
     err = capsys.readouterr().err
     assert err.startswith("error: ")
     assert message in err
+
+
+def test_leases_are_safe_within_their_bound_on_drift_only(capsys):
+    command = ["run", "raft", "--seconds", "2", "--seed", "7"]
+    assert run([*command, "--leases"]) == 0
+    assert run([*command, "--drift", "90"]) == 1
+    out = capsys.readouterr().out
+    assert "Clocks drift by up to 90%, but the leases allow for 5% (max_drift)." in out
+    assert "\nNOT LINEARIZABLE" in out
+
+
+def test_a_change_of_members_that_never_ends(monkeypatch, capsys):
+    monkeypatch.setattr(membership, "proceed", lambda node: None)
+    assert run(["run", "raft", "--seconds", "1", "--clients", "1", "--faults", "members"]) == 1
+    assert "DIVERGES  impl/raft does not complete a change of members" in capsys.readouterr().out
+
+
+def test_the_trace_of_joint_changes_is_valid(tmp_path):
+    trace = tmp_path / "run.ndjson"
+    assert run(["run", "raft", "--seconds", "1", "--clients", "1", "--trace", str(trace)]) == 0
+    assert '"old_voters"' in trace.read_text()
+    assert run(["trace", "validate", str(trace)]) == 0
