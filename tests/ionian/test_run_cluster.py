@@ -76,7 +76,7 @@ def test_a_bug_that_clients_see(monkeypatch, capsys):
     assert run(["run", "raft", "--runs", "20"]) == 1
     out = capsys.readouterr().out
     assert re.search(r"^The violation is at [\d.]+ s. The last faults before it:\n  [\d.]+ (to [\d.]+ )?s: ", out, re.MULTILINE)
-    assert re.search(r"^read\(\) -> \d+ \(client \d, line \d+\) does not fit: the value was \d+\.$", out, re.MULTILINE)
+    assert re.search(r"^read\(\) -> null \(client \d, line \d+\) does not fit: the value was \d+\.$", out, re.MULTILINE)
     verdict, again = out.splitlines()[-2:]
     assert re.match(r"NOT LINEARIZABLE  raft, 3 nodes, seed \d+: ", verdict)
     command = re.fullmatch(r"next: ionian (run raft --seed \d+ --full) \(the run again, with all faults\)", again)[1]

@@ -35,7 +35,7 @@ def test_the_answer_fits_a_terminal_and_begins_with_the_cost_of_a_write(capsys: 
         "write, best place: zone-b                     1.8 ms       2.6 to 2.8 ms",
         "write, worst place: zone-c                    2.0 ms       3.0 to 3.2 ms",
         "read (ReadIndex)                       0.8 to 1.0 ms       1.6 to 2.2 ms",
-        "read with a leader lease                        0 ms       0.9 to 1.3 ms",
+        "read with a leader lease                        0 ms       0.8 to 1.2 ms",
         "read at any node, may be stale *                0 ms                0 ms",
         "* Calculated, not simulated. Clock drift can make lease reads stale.",
     ]
