@@ -16,7 +16,7 @@ Also in this folder:
 
 - `voting.py`, `paxos.py`: the lemmas of Voting and Paxos.
 - `raft_logs.py`: Raft's lemmas about votes and logs.
-- `deployed_raft.py`, `any_raft.py`: the proofs of the specs that code and traces are compared with.
+- `deployed_raft.py`, `any_raft.py`: the proofs of the specs that code and traces are compared with. Their lemmas stand in `deployed/`.
 - `ledger.py`, `study.py`, `examples.py`, `second_solver.py`: write the ledgers and the pages of this folder.
 """
 

@@ -15,7 +15,7 @@ class AnyRaftProof(DeployedRaftProof, AnyRaft):
 
     @action
     def vote_for_itself(self, n: Node) -> None:
-        """This is a vote."""
+        """The candidate casts its own vote."""
         super().vote_for_itself(n)
         self.votes |= {Vote(self.current_term[n], n, n)}
 

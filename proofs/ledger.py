@@ -13,11 +13,12 @@ import click
 import z3
 
 from model_check.behaviour.files import write_file
-from model_check.prove.ledger import ledger_of, ledger_text, read_ledger, redundant
-from model_check.prove.obligations import Obligation, Query, obligations_of
+from model_check.prove.ledger import inherited_hints, ledger_of, ledger_text, read_ledger, redundant
+from model_check.prove.obligations import Obligation, Query, obligations_of, untouched
 from model_check.prove.proof import check_provable
 from model_check.prove.prover import Discharge, Limits, Prover, Support
 from proofs import find_proof
+from spec.language import Protocol
 
 QUICK, SMALL, PATIENCE = 0.5, 8, 2.0
 """A support in the ledger is kept where it takes at most so many seconds (of the processor); one of more lemmas than is small is made smaller
@@ -79,6 +80,13 @@ class Search:
         return Discharge(obligation, "unsat", seconds, tuple(supports))
 
 
+def worth_keeping(protocol: type[Protocol], outcomes: list[Discharge]) -> list[Discharge]:
+    """The outcomes for a ledger. A proof that extends another keeps only the hints that it needs, and does not inherit."""
+    inherited = {obligation: hint.support for obligation, hint in inherited_hints(protocol).items()}
+    needless = untouched(protocol) if inherited else frozenset()
+    return [f for f in outcomes if f.obligation not in needless and inherited.get(f.obligation) != f.support]
+
+
 @click.command()
 @click.argument("spec")
 @click.option("--seeds", type=click.IntRange(min=1), default=1, show_default=True, help="A support must serve with seeds 0, 1, ...")
@@ -96,7 +104,7 @@ def main(spec: str, seeds: int) -> None:
     unused = redundant(protocol, {f.obligation: f for f in outcomes})
     if unused:
         click.echo(f"redundant (no obligation of another lemma uses them): {', '.join(unused)}")
-    write_file(ledger_of(protocol), ledger_text(protocol, outcomes, search.prover.limits.seed))
+    write_file(ledger_of(protocol), ledger_text(protocol, worth_keeping(protocol, outcomes), search.prover.limits.seed))
     click.echo(f"{ledger_of(protocol)}: {sum(f.discharged for f in outcomes)} of {len(outcomes)} obligations proved")
 
 

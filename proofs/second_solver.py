@@ -1,6 +1,7 @@
 """A second solver, cvc5, checks the obligations of a proof, written as SMT-LIB.
 
-`python -m proofs.second_solver` writes the table `proofs/second-solver.md`. cvc5 is an optional extra:
+`python -m proofs.second_solver` writes the table `proofs/second-solver.md`. With `--deployed`, it writes
+`proofs/deployed/second-solver.md`, for AnyRaft, whose queries include those of DeployedRaft. cvc5 is an optional extra:
 `pip install -e '.[second-solver]'`. Supports come from the proof's ledger.
 """
 
@@ -12,10 +13,12 @@ from dataclasses import dataclass
 from itertools import product
 from pathlib import Path
 
+import click
 import z3
 
-from model_check.prove.obligations import Obligation, Query
+from model_check.prove.obligations import UNTOUCHED, Obligation, Query
 from model_check.prove.prover import Limits, Prover, Support
+from proofs import shipped_proof
 from proofs.study import PROOFS, supports
 from spec.language import IonianError, Protocol
 
@@ -68,15 +71,18 @@ def opinions(protocol: type[Protocol], seconds: float = SECONDS) -> Iterator[Opi
     prover, known = Prover(protocol, frozenset(), Limits()), supports(protocol)
     for obligation in prover.encoding.obligations:
         for path, query in enumerate(prover.encoding.queries(obligation)):
-            began = time.perf_counter()
-            for options, order in product(STRATEGIES, (1, -1)):
-                answer = ask(script(prover, query, known[obligation][path], order), options, seconds)
+            if query is UNTOUCHED:
+                continue
+            began = time.process_time()
+            # A strategy that decides a query mostly does so at once.
+            for limit, order, options in product((seconds / 10, seconds), (1, -1), STRATEGIES):
+                answer = ask(script(prover, query, known[obligation][path], order), options, limit)
                 if answer != "unknown":
                     break
-            yield Opinion(obligation, path, answer, time.perf_counter() - began, " ".join(options) or "default")
+            yield Opinion(obligation, path, answer, time.process_time() - began, " ".join(options) or "default")
 
 
-def table(found: dict[str, list[Opinion]]) -> str:
+def table(found: dict[str, list[Opinion]], options: str = "") -> str:
     """The opinions as a page."""
     import cvc5  # noqa: PLC0415  # an optional extra
 
@@ -87,7 +93,7 @@ def table(found: dict[str, list[Opinion]]) -> str:
         f"{len(STRATEGIES)} strategies and two orders of the formulas.",
         "*Confirmed* means that cvc5, too, shows that no counterexample exists. Where it did not decide, the proof rests on Z3 alone.",
         "",
-        "Written by `python -m proofs.second_solver`.",
+        f"Written by `python -m proofs.second_solver{options}`.",
         "",
         "| proof | queries | confirmed | contradicted | not decided | longest confirmed | all |",
         "|---|---|---|---|---|---|---|",
@@ -107,8 +113,15 @@ def table(found: dict[str, list[Opinion]]) -> str:
     return "\n".join([*lines, ""])
 
 
-def main() -> None:
-    """Ask about all shipped proofs, and write the table."""
+@click.command()
+@click.option("--deployed", is_flag=True, help="Ask about the proof of AnyRaft and DeployedRaft.")
+def main(deployed: bool) -> None:
+    """Ask about the proofs of Voting, Paxos and Raft, and write the table."""
+    if deployed:
+        proof = shipped_proof("any-raft")
+        page = table({proof.ir.name: list(opinions(proof))}, " --deployed")
+        (Path(__file__).parent / "deployed" / "second-solver.md").write_text(page, encoding="utf-8")
+        return
     found = {protocol.ir.name: list(opinions(protocol)) for protocol in PROOFS.values()}
     Path(__file__).with_name("second-solver.md").write_text(table(found), encoding="utf-8")
 

@@ -11,7 +11,7 @@ Three Rafts form a ladder. Each has all steps of the one above it, and `ionian p
 | spec | its question |
 |---|---|
 | `raft` | What does Figure 2 say? |
-| `deployed_raft` | What does `impl/raft` add? |
+| `deployed_raft` | What does `impl/raft` add? `members.py` and `reads.py` are parts of it. |
 | `any_raft` | What else may a correct Raft do? |
 
 A network is a set of messages that only grows. Any message may arrive late, several times, in any order, or never.

@@ -201,7 +201,7 @@ class Raft(Protocol):
         """Candidate n wins the election (section 5.2; Figure 2, Leaders and volatile state on leaders)."""
         require(self.role[n] == Role.CANDIDATE)
         # Two majorities share a node, and a node votes once in a term: so a term has one leader.
-        require(is_quorum(self.votes_granted[n], Node), rule="leader needs a majority of votes")
+        require(self.has_quorum(n, self.votes_granted[n]), rule="leader needs a majority of votes")
         self.role[n] = Role.LEADER
         self.votes_granted[n] = Set()
         for p in Node:
@@ -281,7 +281,7 @@ class Raft(Protocol):
         require(self.commit_index[n] < i)
         require(i <= self.log[n].last)
         # Any later leader needs a vote from a node that holds entry i.
-        require(is_quorum({p for p in Node if p == n or i <= self.match_index[n, p]}, Node), rule="commit needs a majority")
+        require(self.has_quorum(n, Set({p for p in Node if p == n or i <= self.match_index[n, p]})), rule="commit needs a majority")
         # An entry of an earlier term may still be overwritten although a majority holds it (Figure 8).
         require(self.log[n][i].term == self.current_term[n], rule="commit only entries of the current term")
         self.commit_index[n] = self.commit_index[n] + 1
@@ -529,6 +529,13 @@ class Raft(Protocol):
     def no_heartbeats_of_new_leaders(self) -> bool:
         """A leader sends AppendEntries only if it includes, or follows, an entry of an earlier term."""
         return all(m.prev_log_index > 0 or m.entries.last > 0 for m in self.append_requests)
+
+    # --- Quorums
+
+    def has_quorum(self, n: Node, supporters: Set[Node]) -> bool:
+        """Whether supporters are a quorum."""
+        # In Figure 2 all nodes have the same quorums. `spec/members.py` replaces this method.
+        return is_quorum(supporters, Node)
 
     # --- Refinement
 

@@ -116,6 +116,7 @@ def scope_options(protocol: type[Protocol]) -> list[click.Option]:
     found = []
     meanings = {name: f"Number of {sort} elements" for name, sort in sorts.items()}
     meanings |= {name: doc.removesuffix(".") or "A constant of the spec" for name, doc in protocol.ir.constants}
+    meanings |= {name: f"{doc.removesuffix('.') or 'A switch of the spec'}: 1 for on, 0 for off" for name, doc in protocol.ir.switches}
     for name, meaning in meanings.items():
         size = default.get(name)
         shown = f" (default {size})" if size is not None else ""

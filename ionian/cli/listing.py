@@ -63,6 +63,7 @@ def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:
     for kind, title in _PROPERTIES.items():
         built_in = {TYPE_INVARIANT: "Every variable has a value of its type, within the scope."} if kind == "invariant" else {}
         _section(out, title, {**built_in, **{p.name: p.doc for p in found.of_kind(kind)}})
+    _section(out, "Switches: parts that a search has only on request", {f"{scope_option(name)} 1": doc for name, doc in found.switches})
     _section(out, "Rules: to see what one prevents, remove it with --without RULE", {rule: "" for _, rule in found.rules})
     out.print()
     sizes = (protocol.default_scope or Scope()).sizes

@@ -67,7 +67,7 @@ def prove(
 ) -> int:
     """Prove a spec for clusters of any size.
 
-    SPEC is `paxos`, `raft`, `voting`, or path/to/file.py:ClassName: a protocol with lemmas. Z3 shows that the initial states
+    SPEC is `paxos`, `raft`, `deployed-raft`, `any-raft`, `voting`, or path/to/file.py:ClassName: a protocol with lemmas. Z3 shows that the initial states
     satisfy every lemma, and that every action preserves every lemma. Each such pair of an action and a lemma is an obligation.
 
     Where an obligation stays open, the report shows a step of a small cluster that breaks the lemma. The state before that step may be

@@ -80,9 +80,11 @@ class Address:
 
 def read_address(usual: Protocol, fields: Mapping[str, str], without: list[str]) -> Address:
     """The address in the fields of a query. Sizes that are missing are those of the usual protocol. Raises IonianError for a wrong field."""
-    steps = read_steps(fields, 0, {*usual.scope.sizes, "without", "start", "loop"})
-    least = usual.scope_names()
-    sizes = tuple((name, read_number(name, fields.get(name, str(size)), least[name], max(size, _LARGEST))) for name, size in usual.scope.sizes.items())
+    switches = {name: 0 for name, _ in usual.ir.switches}
+    steps = read_steps(fields, 0, {*usual.scope.sizes, *switches, "without", "start", "loop"})
+    least = usual.scope_names() | switches
+    known = dict(usual.scope.sizes) | {name: 0 for name in switches if name in fields}
+    sizes = tuple((name, read_number(name, fields.get(name, str(size)), least[name], max(size, _LARGEST))) for name, size in known.items())
     rules = tuple(sorted({type(usual).rule_named(rule) for rule in without}))
     loop = read_number("loop", fields["loop"], 0, steps.length) if "loop" in fields else None
     return replace(steps, sizes=sizes, without=rules, start=read_number("start", fields.get("start", "0"), 0, 10**6), loop=loop)

@@ -101,7 +101,8 @@ def _run(behaviours: Behaviours, document: itf.Document) -> Address:
     own = Origin.of(usual).spec
     if origin.spec != own:
         raise IonianError(f"the file has a run of {origin.spec}, and this server shows {own}; start another one: ionian explore {origin.spec}")
-    root = read_address(usual, {name: str(size) for name, size in origin.scope.sizes.items()}, list(origin.without))
+    off = {name: 0 for name, _ in usual.ir.switches if name in usual.scope.sizes}
+    root = read_address(usual, {name: str(size) for name, size in (off | dict(origin.scope.sizes)).items()}, list(origin.without))
     if origin.quorums != Origin.of(behaviours.protocol(root)).quorums:
         raise IonianError(f"the run has other quorums than this server; start another one: ionian explore {' '.join(origin.arguments())}")
     if len(document.states) > MOST_STEPS + 1:

@@ -136,7 +136,7 @@ def _effects(protocol: Protocol, before: State, after: State, step: Step) -> lis
         if isinstance(variable.type, SetType) and isinstance(variable.type.of, RecordType):
             ranked += [(_SENDS, f"{verb} {type(message).__name__}") for verb, some in (("sends", new - old), ("removes", old - new)) for message in some]
             continue
-        pairs = [(key, value, new[key]) for key, value in old.items() if value != new[key]] if isinstance(old, Map) else [((), old, new)]
+        pairs = old.changes(new) if isinstance(old, Map) else [((), old, new)]
         # An enumeration says by itself what it is about.
         label = [] if isinstance(variable.value_type, EnumType) else [words(variable.name)]
         rank = _KEEPS_BOOKS if len(variable.keys) > 1 else _CHANGES if label else _BECOMES

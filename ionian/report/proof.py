@@ -12,6 +12,7 @@ from model_check.behaviour.explain import shown_place
 from model_check.behaviour.trace import scope_option
 from model_check.behaviour.wording import counted, duration, number
 from model_check.bounded.bmc import temporal_names
+from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
 from model_check.prove.finite_models import SmallStep
 from model_check.prove.houdini import Suggestion
@@ -61,6 +62,10 @@ def _print_extent(out: Console, proof: Proof) -> None:
         own = [p.name for p in protocol.ir.properties if p.kind in ("invariant", "action_property") and not p.topic]
         refined = [f"refinement of {mapping.target.__name__}" for mapping in protocol.ir.refinements]
         put(out, f"properties: {', '.join([*own, *refined])}", 0)
+    if protocol.ir.switches:
+        put(out, f"with and without: {', '.join(name for name, _ in protocol.ir.switches)}", 0)
+    if facts := arithmetic_of(protocol):
+        put(out, f"by arithmetic: {', '.join(facts)}", 0)
     if assumed := assumptions(protocol):
         put(out, f"assumed: {'; '.join(assumed)}", 0)
     put(out, f"not covered: {', '.join(filter(None, [protocol.leaves_out, 'liveness', 'implementations of this spec']))}", 0)
@@ -91,7 +96,7 @@ def _print_open(out: Console, proof: Proof) -> str:
 def _run_without(protocol: type[Protocol], without: frozenset[str]) -> str:
     """The command that shows what a removed rule prevents. Empty for a spec that is not shipped, and if no rule was removed."""
     shipped = protocol.__module__.removeprefix("proofs.")
-    return f"to see a run that goes wrong: ionian break {shipped} --rule {min(without)}" if without and shipped != protocol.__module__ else ""
+    return f"to see a run that goes wrong: ionian break {shipped.replace('_', '-')} --rule {min(without)}" if without and shipped != protocol.__module__ else ""
 
 
 def _what_is_open(proof: Proof, found: Discharge) -> str:
@@ -105,6 +110,8 @@ def _what_is_open(proof: Proof, found: Discharge) -> str:
         what = f"an initial state is not one of {abstract}" if action == INITIATION else f"{action} takes a step that {abstract} does not have"
     elif action == INITIATION:
         what = f"{lemma} is false in an initial state"
+    elif lemma in arithmetic_of(proof.protocol):
+        what = f"{lemma} is false for some sets or numbers"
     elif action == IMPLICATION:
         what = f"{lemma} does not follow from the lemmas and the theorems before it"
     else:

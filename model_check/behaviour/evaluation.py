@@ -17,7 +17,7 @@ from typing import Any
 import spec.language
 from spec.language import Map, NotEnabled, Ordered, Protocol, Scope, Seq, Sort, SpecError, State, Step, Window, ir
 from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType, elements_of
-from spec.language.values import Undefined, show
+from spec.language.values import SparseMap, Undefined, show
 
 _OWN = (Path(spec.language.__file__).parent, Path(__file__).parent)
 # The exceptions that CPython raises if an expression has no value: a read past a sequence's end, a field of None, the greatest of no numbers.
@@ -114,7 +114,13 @@ def in_scope(type_: Type, value: Any, sizes: Mapping[type, int]) -> bool:
             return isinstance(value, Seq) and value.index is index.cls and int(value.after) == 0 and _entries(of, value, sizes)
         case WindowType(index=index, of=of):
             return isinstance(value, Window) and value.index is index.cls and _entries(of, value, sizes)
+        case MapType(keys=keys, value=of) if isinstance(value, SparseMap):
+            rows = ((*key, entry) if len(keys) > 1 else (key, entry) for key, entry in value.items())
+            typed = (pair for row in rows for pair in zip((*keys, of), row, strict=True))
+            return in_scope(of, value.default, sizes) and all(in_scope(t, part, sizes) for t, part in typed)
         case MapType(keys=keys, value=of):
+            if isinstance(value, Map) and any(len(value.items()) < sizes.get(key.cls, 0) != BOUNDLESS for key in keys):
+                return False  # the sort may be too large to list
             if any(sizes.get(key.cls) == BOUNDLESS for key in keys):
                 return isinstance(value, Map) and all(in_scope(of, v, sizes) for _, v in value.items())
             expected = list(itertools.product(*(elements_of(k, sizes) for k in keys)))
@@ -154,4 +160,5 @@ def abstraction(protocol: Protocol, refinement: str) -> tuple[Protocol, ir.Refin
         message = f"the scope of {target.ir.name} has `{name}`, and that of {protocol.ir.name} does not; use the same sorts and constants in both"
         raise SpecError(message, mapping.place.file, mapping.place.line, mapping.place.column)
     systems = {name: system for name, system in protocol.quorum_systems.items() if name in names}
+    names |= {name: 0 for name, _ in target.ir.switches if name in protocol.scope.sizes}
     return target(Scope(**{name: protocol.scope.sizes[name] for name in names}), quorums=systems), mapping

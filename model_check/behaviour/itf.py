@@ -5,6 +5,7 @@ How values are written:
 - An element of an unordered sort, or an enumeration member: a string. An element of an ordered sort: `#bigint`.
 - A record: an object with a `tag` that names the record. None: the object `{"tag": "None"}`.
 - A map: `#map`. A tuple of keys: `#tup`. A sequence: a list.
+- A map with too many keys to list: `{"tag": "SparseMap", "default": ..., "entries": {"#map": ...}}`.
 - A set: `#set`, in the order of the spec language, so that equal traces are equal files.
 - A window: with its first position, `{"tag": "Window", "after": ..., "entries": [...]}`.
 """
@@ -22,7 +23,7 @@ from model_check.behaviour.trace import Origin, Trace
 from spec.former_names import present_name
 from spec.language import IonianError, Map, Ordered, Protocol, Scope, Seq, Sort, State, Step, Window
 from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
-from spec.language.values import sort_key
+from spec.language.values import SparseMap, sort_key
 
 Json: TypeAlias = "dict[str, Json] | list[Json] | str | int | float | bool | None"
 
@@ -52,6 +53,8 @@ def encode(value: Any, bigint: bool = True) -> Json:
             return {"#set": [encode(v, bigint) for v in sorted(value, key=sort_key)]}
         case tuple():
             return {"#tup": [encode(v, bigint) for v in value]}
+        case SparseMap():
+            return {"tag": "SparseMap", "default": encode(value.default, bigint), "entries": encode(Map(dict(value.items())), bigint)}
         case Map():
             return {"#map": [[encode(k, bigint), encode(v, bigint)] for k, v in value.items()]}
         case Seq():
@@ -116,6 +119,10 @@ def _decode(type_: Type, data: Any) -> Any:
         case WindowType(index=index, of=of):
             after = _decode(index, data["after"])
             return Window(index.cls, after, tuple(_decode(of, e) for e in data["entries"]))
+        case MapType(value=of) if "default" in data:
+            sparse = SparseMap(dict(_decode_map(type_, data["entries"]).items()), _decode(of, data["default"]))
+            sparse.freeze()
+            return sparse
         case MapType():
             return _decode_map(type_, data)
         case _:

@@ -6,19 +6,20 @@ not on the size of the state.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Container, Iterable
+from dataclasses import dataclass
 from operator import is_
 from typing import Any
 
 from model_check.behaviour.evaluation import guarded
 from model_check.behaviour.lookups import with_lookups
 from model_check.behaviour.refusal import Refusal, invalid_argument, refusal
-from model_check.behaviour.run_values import ADDED, FOUND, WHOLE, Cells, Change, Entries, Members, changed_in_place, frozen, live, undo
+from model_check.behaviour.run_values import ADDED, FOUND, WHOLE, Cells, Change, Entries, Members, SparseCells, changed_in_place, frozen, live, undo
 from model_check.behaviour.trace import Origin, Trace
 from spec.language import Map, NotEnabled, Protocol, State, Step, ir
 from spec.language.context import activate, active
 from spec.language.types import EnumType, SortType
-from spec.language.values import Sort, Undefined, quorums
+from spec.language.values import Sort, SparseMap, Undefined, elements, quorums
 
 # The exceptions that CPython raises if an expression has no value.
 _UNDEFINED = (Undefined, AttributeError, TypeError, ValueError, IndexError, KeyError)
@@ -53,7 +54,9 @@ class Run:
         self._held: dict[str, Any] = self._frame.__dict__
         note = self._journal.append
         for name, value in state.items():
-            if isinstance(value, Map):
+            if isinstance(value, SparseMap):
+                self._held[name] = SparseCells(name, note, value)
+            elif isinstance(value, Map):
                 self._held[name] = Cells(name, note, value.items())
             else:
                 self._held[name] = Members(name, note, value) if name in in_place else live(value)
@@ -130,7 +133,10 @@ class Run:
             if value is held:
                 continue
             self._held[name] = held
-            if isinstance(held, Cells):
+            if isinstance(value, SparseMap | SparseCells) or isinstance(held, SparseCells):
+                self._journal.append((name, WHOLE, held))
+                self._held[name] = SparseCells(name, self._journal.append, frozen(value))
+            elif isinstance(held, Cells):
                 for key, entry in value.items():
                     held[key] = entry
             elif isinstance(held, Members):
@@ -234,7 +240,7 @@ class Run:
         """The variables and entries of map variables that the steps since a mark have changed, as `(variable, keys)`."""
         found = set()
         for name, key, before in self._journal[mark:]:
-            if name and isinstance(self._held[name], Cells):
+            if name and key is not WHOLE and isinstance(self._held[name], Cells):
                 found.add((name, key if isinstance(key, tuple) else (key,)))
             elif name and (key is WHOLE or before != FOUND):
                 found.add((name, ()))
@@ -268,7 +274,15 @@ class Run:
         return Step(action, tuple(zip(names, arguments, strict=True)))
 
 
-def _domain(domain: ir.Domain) -> tuple[type, int, Collection[Any] | None]:
+@dataclass(frozen=True)
+class _Subsets:
+    of: frozenset[object]
+
+    def __contains__(self, value: object) -> bool:
+        return isinstance(value, frozenset) and value <= self.of
+
+
+def _domain(domain: ir.Domain) -> tuple[type, int, Container[Any] | None]:
     """The class of a parameter's values, with the size of its sort or the collection of all its values. None for a set variable."""
     match domain:
         case ir.SortDomain(type=SortType(cls=cls)):
@@ -279,6 +293,8 @@ def _domain(domain: ir.Domain) -> tuple[type, int, Collection[Any] | None]:
             return bool, 0, (False, True)
         case ir.QuorumDomain(sort=SortType(cls=cls)):
             return frozenset, 0, frozenset(quorums(cls))
+        case ir.SubsetDomain(sort=SortType(cls=cls)):
+            return frozenset, 0, _Subsets(frozenset(elements(cls, min(active().sizes[cls], _LARGE_SET))))
         case ir.SetDomain():
             return object, 0, None  # the action's own guard checks that the value is in the set
         case _:

@@ -12,7 +12,7 @@ from spec.language.context import active
 from spec.language.errors import LeavesScope
 from spec.language.live.reading import until_read_again
 from spec.language.types import SetType
-from spec.language.values import Queues, Undefined
+from spec.language.values import Queues, SparseMap, Undefined
 
 Change: TypeAlias = tuple[str, Any, Any]
 """A variable and its change: a set's member with ADDED, REMOVED or FOUND, a map's key with the old value, or WHOLE with the old value."""
@@ -101,6 +101,19 @@ class Cells(Queues, dict[Any, Any]):
             super().__setitem__(key, live(value))
 
 
+class SparseCells(Cells):
+    """The entries of a `SparseMap`."""
+
+    __slots__ = ("default",)
+
+    def __init__(self, name: str, note: Note, held: SparseMap[Any, Any]) -> None:
+        super().__init__(name, note, held.items())
+        self.default = held.default
+
+    def __missing__(self, key: Any) -> Any:
+        return self.default
+
+
 class Members(set[Any]):
     """A set variable. It can find records by the values of some fields."""
 
@@ -173,7 +186,8 @@ def frozen(value: Any) -> Any:
         case Members():
             return frozenset(value)
         case Cells():
-            found = Map({key: frozen(entry) for key, entry in value.items()})
+            entries = {key: frozen(entry) for key, entry in value.items()}
+            found = SparseMap(entries, value.default) if isinstance(value, SparseCells) else Map(entries)
             found.freeze()
             return found
         case _:

@@ -113,7 +113,8 @@ def small_scopes(spec: type[Protocol], without: Collection[str] = ()) -> list[Pr
     for unordered, ordered in _SIZES:
         sorts = spec.sort_names().items()
         sizes = {name: ordered if sort.ordered else unordered for name, sort in sorts}
-        scopes.append(spec.scope_names() | default | sizes)
+        on = {name: 1 for name, _ in spec.ir.switches}
+        scopes.append(spec.scope_names() | default | sizes | on)
     found: list[Protocol] = []
     for sizes in scopes:
         try:

@@ -14,7 +14,7 @@ must be said about variables that do not change.
 every path, these must contradict each other: the axioms, the path, lemmas before the step, and the negated lemma after it. A
 theorem is a property that follows from the lemmas in the same state, and from earlier theorems; it has one obligation. Only
 `unsat` discharges an obligation. `sat` counts only if all lemmas were assumed. It is then a counterexample to induction, and
-the proof is open, as it is after `unknown`. If an action writes nothing that a lemma reads, no solver is asked.
+the proof is open, as it is after `unknown`. If a path writes nothing that a lemma reads, no solver is asked.
 
 **Definedness** (`definedness.py`). In first-order logic every term has a value, even the entry past the end of a log. So one
 more obligation for each action, and one for properties and mappings, shows that every expression has a value wherever CPython
@@ -48,6 +48,8 @@ Also in this folder:
 - `formulas.py`, `comparisons.py`, `environment.py`: translate expressions.
 - `needs_scope.py`: refuses what has no unbounded form, and kinds of nodes that the prover does not know.
 - `sort_ends.py`: a step assumes that `x + 1` exists only where CPython evaluates it.
+- `configurations.py`, `opaque.py`: a configuration is a name, and tests of it are relations.
+- `counting.py`, `arithmetic.py`: prove the facts about those relations, and side conditions.
 - `templates.py`: candidates for lemmas.
 - `graph.py`, `picture.py`: which lemma needs which.
 """

@@ -8,6 +8,7 @@ from typing import TypeAlias
 
 import z3
 
+from model_check.prove.opaque import is_opaque
 from model_check.prove.sorts import Universe, fold_if, fold_not, fold_or, forall, le, lt
 from model_check.prove.values import Related, Scalar, Value
 from spec.language import ir
@@ -51,7 +52,7 @@ class Frame:
     def unfold(self, expr: ir.Expr) -> tuple[ir.Expr, Frame]:
         """The expression that a call or a local name stands for, with its frame. Any other expression stands for itself."""
         match expr:
-            case ir.Call(helper=helper, arguments=arguments, primed=primed):
+            case ir.Call(helper=helper, arguments=arguments, primed=primed) if not is_opaque(helper):
                 return self.enter(helper, arguments, primed).unfold(helper.body)
             case ir.LetIn(name=name, value=value, body=body):
                 return self.bind(name, Later(value, self)).unfold(body)

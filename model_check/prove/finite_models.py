@@ -35,7 +35,9 @@ SLOTS = 2
 def sizes_of_clusters(protocol: type[Protocol]) -> list[dict[str, int]]:
     """The number of elements of each sort, for each small cluster."""
     voting, sorts = ir.sorts_with_quorums(protocol.ir), protocol.sort_names().items()
-    return [{name: ordered if sort.ordered else voters if sort.name in voting else unordered for name, sort in sorts} for voters, unordered, ordered in _SIZES]
+    on = {name: 1 for name, _ in protocol.ir.switches}
+    sizes = [{name: ordered if sort.ordered else voters if sort.name in voting else unordered for name, sort in sorts} for voters, unordered, ordered in _SIZES]
+    return [each | on for each in sizes]
 
 
 @dataclass(frozen=True)
@@ -75,10 +77,10 @@ class SmallClusters:
     def find(self, obligation: Obligation, seconds: float) -> SmallStep | None:
         """Find a step that violates the lemma, or that is not a step of the abstract protocol. None if there is none, or if the time is up."""
         ends = time.monotonic() + seconds
-        goal = next((p for p in self.protocol.ir.properties if p.name == obligation.lemma), None)
         for number, sizes in enumerate(sizes_of_clusters(self.protocol)):
             cluster = self.protocol(Scope(**sizes), without=tuple(self.without))
-            if time.monotonic() > ends:
+            goal = next((p for p in cluster.ir.properties if p.name == obligation.lemma), None)
+            if time.monotonic() > ends or _is_switched_off(cluster, obligation):
                 return None
             if obligation.action == INITIATION:
                 found = _initial(cluster, obligation.lemma)
@@ -91,6 +93,12 @@ class SmallClusters:
             if found is not None:
                 return SmallStep(sizes, found.to_json())
         return None
+
+
+def _is_switched_off(cluster: Protocol, obligation: Obligation) -> bool:
+    """Whether the cluster lacks the obligation's action or lemma, although its class has it."""
+    whole, left = ({a.name for a in p.actions} | {q.name for q in p.properties} for p in (type(cluster).ir, cluster.ir))
+    return bool({obligation.action, obligation.lemma} & (whole - left))
 
 
 class _Steps:

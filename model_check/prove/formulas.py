@@ -13,6 +13,7 @@ from typing import NoReturn, TypeVar
 import z3
 
 from model_check.prove.comparisons import Comparisons
+from model_check.prove.configurations import passes
 from model_check.prove.environment import Frame, Ground, Later, Naming
 from model_check.prove.sorts import FALSE, Universe, exists, fold_and, fold_if, fold_not, fold_or, forall, is_interned, le, lt, same, signed
 from model_check.prove.values import (
@@ -71,6 +72,8 @@ class Formulas(Comparisons):
             case ir.Quantifier(operator=operator, binders=binders, body=body):
                 universal = (operator == "all") == truth
                 return self._quantified(binders, frame, universal, ground, lambda inner, g: self.holds(body, inner, truth, g))
+            case ir.Call():
+                return passes(self, expr, frame, truth, ground)
             case ir.IsQuorum(members=members, sort=sort):
                 return self._quorum(members, sort, frame, truth, ground)
             case ir.Compare(operator="==" | "!=" as operator, left=left, right=right) if left.type != BOOL:
@@ -90,6 +93,8 @@ class Formulas(Comparisons):
         match expr:
             case ir.Const(value=value):
                 return z3.BoolVal(bool(value))
+            case ir.Constant(name=name):
+                return z3.Bool(f"switch!{name}")
             case ir.InForce(rule=rule):
                 return z3.BoolVal(rule not in self.without)
             case ir.Not(operand=operand):
@@ -114,7 +119,7 @@ class Formulas(Comparisons):
                 return self._subset(self.value_as(Members, left, frame, naming), self.value_as(Members, right, frame, naming))
             case ir.Member(element=element, set=members):
                 return self._has(self.value_as(Members, members, frame, naming), self.value(element, frame, naming), naming)
-            case ir.Quantifier() | ir.IsQuorum():
+            case ir.Quantifier() | ir.IsQuorum() | ir.Call():
                 return self.holds(expr, frame, True, None)
             case ir.IsMajority():
                 # This would need counting. A proof knows that quorums intersect, but nothing about majorities of other sets.
@@ -308,6 +313,8 @@ class Formulas(Comparisons):
                 return Scalar(type_, universe.member(type_, value))
             case ir.Const(type=SortType() as type_, value=0):
                 return Scalar(type_, universe.zero(type_))
+            case ir.Call(helper=helper):
+                return Scalar(expr.type, z3.Const(f"fixed!{helper.name}", universe.sort(expr.type)))
             case ir.At(sequence=sequence, position=position):
                 return self.value_as(Entries, sequence, frame, naming).at(self.term(position, frame, naming))
             case ir.Bound(sequence=sequence, which=which, type=type_):

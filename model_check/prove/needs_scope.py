@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from model_check.behaviour.known_kinds import refuse_unknown_kinds
+from model_check.prove.opaque import is_opaque, translated
 from spec.language import ir
+from spec.language.switches import is_switch
 from spec.language.types import EnumType, MapType, SortType, closure
 
 _COUNTING: dict[type[ir.Expr], str] = {
@@ -45,12 +47,17 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
             _refuse("an enumeration as the key of a map", variable.place)
     proved = (p.body for p in protocol.safety_properties)
     mapped = (value for r in protocol.refinements for _, value in r.assignments)
-    nodes = ir.walk_all((protocol.init, *protocol.actions, *proved, *mapped))
+    nodes = list(translated((protocol.init, *protocol.actions, *proved, *mapped)))
+    for mapping in protocol.refinements:
+        target: ir.ProtocolIR = vars(mapping.target)["ir"]
+        calls = (node for node in ir.walk_all((target.init, *target.actions)) if isinstance(node, ir.Call))
+        if target.switches or any(is_opaque(call.helper) for call in calls):
+            _refuse("the refinement of a protocol with switches or configurations", mapping.place)
     for node in nodes:
         if isinstance(node, ir.Shift) and ir.wraps_around(node):
             _refuse("a ring", node.place)
     for node in reversed(nodes):
-        if isinstance(node, ir.Expr) and type(node) in _COUNTING:
+        if isinstance(node, ir.Expr) and type(node) in _COUNTING and not is_switch(node):
             _refuse(_COUNTING[type(node)], node.place)
         if isinstance(node, ir.Const) and isinstance(node.type, SortType) and node.value:
             _refuse(f"the number {node.value}", node.place)

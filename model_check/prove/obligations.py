@@ -12,12 +12,14 @@ from dataclasses import dataclass, field
 
 import z3
 
+from model_check.prove.arithmetic import arithmetic_of
+from model_check.prove.configurations import as_hypothesis
 from model_check.prove.definedness import DEFINED, Definedness, WatchedSteps
 from model_check.prove.environment import Frame, Ground, State
 from model_check.prove.formulas import Formulas
 from model_check.prove.needs_scope import refuse_unknown
 from model_check.prove.refinement import Abstraction
-from model_check.prove.sorts import Universe
+from model_check.prove.sorts import FALSE, Universe
 from model_check.prove.steps import Path, Steps
 from model_check.prove.values import Signature, Value
 from spec.language import Protocol, ir
@@ -48,6 +50,12 @@ class Query:
 
     facts: tuple[z3.BoolRef, ...]
     goal: z3.BoolRef
+    is_arithmetic: bool = False
+    """Whether it speaks of no state, and so needs no axioms."""
+
+
+UNTOUCHED = Query((), FALSE)
+"""The query of a path that cannot change the lemma's value. It needs no solver."""
 
 
 def obligations_of(protocol: type[Protocol]) -> list[Obligation]:
@@ -59,17 +67,21 @@ def obligations_of(protocol: type[Protocol]) -> list[Obligation]:
     for action in protocol.ir.actions:
         own = _defined(*action.parameters, *action.body, *(p.body for p in on_steps))
         found += [Obligation(action.name, name) for name in (*lemmas, *(p.name for p in on_steps), *mappings, *own)]
-    return found + [Obligation(IMPLICATION, name) for name in (*protocol.theorems, *_defined(*_of_one_state(protocol.ir)))]
+    return found + [Obligation(IMPLICATION, name) for name in (*arithmetic_of(protocol), *protocol.theorems, *_defined(*_of_one_state(protocol.ir)))]
 
 
 def untouched(protocol: type[Protocol]) -> frozenset[Obligation]:
     """The obligations that need no solver: the action writes nothing that the lemma reads."""
     writes = {action.name: ir.written(action) for action in protocol.ir.actions}
     found = set()
-    for lemma in protocol.ir.of_kind("invariant"):
-        reads = {node.variable for node in ir.walk(lemma.body) if isinstance(node, ir.Read)}
-        found |= {Obligation(name, lemma.name) for name in writes if not reads & writes[name]}
+    for lemma, reads in _reads_of_lemmas(protocol.ir).items():
+        found |= {Obligation(name, lemma) for name in writes if not reads & writes[name]}
     return frozenset(found)
+
+
+def _reads_of_lemmas(protocol: ir.ProtocolIR) -> dict[str, set[str]]:
+    lemmas = protocol.of_kind("invariant")
+    return {p.name: {node.variable for node in ir.walk(p.body) if isinstance(node, ir.Read)} for p in lemmas}
 
 
 def _of_one_state(protocol: ir.ProtocolIR, about: frozenset[str] | None = None) -> list[ir.Expr]:
@@ -91,7 +103,7 @@ class Encoding:
         refuse_unknown(protocol.ir)
         self.ir = protocol.ir
         self.obligations = obligations_of(protocol)
-        self.untouched = untouched(protocol)
+        self._reads = _reads_of_lemmas(self.ir)
         self.universe = Universe(self.ir, protocol.order)
         self.signature = Signature(self.universe)
         self.formulas = Formulas(self.universe, self.signature, without)
@@ -100,6 +112,8 @@ class Encoding:
         self.lemmas = [p.name for p in self.ir.of_kind("invariant") if p.name not in protocol.theorems]
         self.theorems = protocol.theorems
         self.properties = {p.name: p for p in self.ir.safety_properties}
+        self.arithmetic = arithmetic_of(protocol, without)
+        self.facts = {fact.name: fact for fact in self.ir.counting_facts}
         self.abstractions = {r.name: Abstraction(self.formulas, r) for r in self.ir.refinements}
         # Declare everything before the first query, so that every query has the same axioms.
         for name in (*self.lemmas, *self.theorems):
@@ -123,6 +137,9 @@ class Encoding:
     def hypothesis(self, lemma: str) -> z3.BoolRef:
         """A lemma as an assumption about the state before the step."""
         with self.universe.names_from(0):
+            if lemma in self.facts:
+                self.arithmetic[lemma]()  # refuses a fact that cannot be counted
+                return as_hypothesis(self.formulas, self.facts[lemma])
             return self.formulas.holds(self.properties[lemma].body, Frame({}, self.state), True, None)
 
     @functools.cache  # noqa: B019  # as above
@@ -150,16 +167,27 @@ class Encoding:
 
     def queries(self, obligation: Obligation) -> list[Query]:
         """The queries of an obligation, the same ones at every call. There is one for each path; for a refinement, one for each case of a path."""
+        if obligation.lemma in self.arithmetic:
+            return [Query((), self.arithmetic[obligation.lemma](), is_arithmetic=True)]
         paths, free = self.paths(obligation.action)
         with self.universe.names_from(free):
             if obligation.lemma == DEFINED:
                 return [Query(tuple(ground.facts), claim) for ground, claim in self._undefined(obligation, paths) if not z3.is_false(claim)]
             found = []
             for path in paths:
+                if self._leaves_alone(obligation, path):
+                    found.append(UNTOUCHED)
+                    continue
                 ground = path.ground.copy(goal=True)
                 goals = self._negated_goals(obligation, path.frame.state, ground)
                 found += [Query(tuple(ground.facts), goal) for goal in goals]
             return found
+
+    def _leaves_alone(self, obligation: Obligation, path: Path) -> bool:
+        """Whether a path of an action writes nothing that the lemma reads."""
+        if obligation.action in (INITIATION, IMPLICATION) or obligation.lemma not in self._reads:
+            return False
+        return all(path.frame.state[name] is self.state[name] for name in self._reads[obligation.lemma])
 
     def _negated_goals(self, obligation: Obligation, after: State, ground: Ground) -> list[z3.BoolRef]:
         """The claim, by cases, that the state after a path violates a property or a refinement."""

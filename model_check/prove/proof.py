@@ -18,6 +18,7 @@ from model_check.behaviour.gate import Grounds, objection
 from model_check.behaviour.trace import scope_option
 from model_check.bounded.bmc import temporal_names
 from model_check.explore.cross_check import EFFORT, Claim, CrossCheck, cross_check, small_scopes
+from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
 from model_check.prove.ledger import entry_of, read_ledger, solver_version
 from model_check.prove.needs_scope import refuse_what_needs_a_scope
@@ -107,6 +108,7 @@ class Proof:
             "verdict": self.verdict,
             "scope": scope_of(self.protocol),
             "assumed": assumptions(self.protocol),
+            "switches": [name for name, _ in self.protocol.ir.switches],
             "without": sorted(self.without),
             "selected": {"lemmas": list(self.selection.lemmas), "actions": list(self.selection.actions)},
             "solver": solver_version(),
@@ -126,7 +128,7 @@ def grounds_of(protocol: type[Protocol], outcomes: Collection[Discharge], search
     done = {outcome.obligation for outcome in outcomes}
     shown = {obligation.lemma for obligation in done}
     used = {name for outcome in outcomes for support in outcome.support for name in support}
-    needed = {DEFINED, *shown, *used}
+    needed = {DEFINED, *shown, *used, *arithmetic_of(protocol)}
     missing = dict.fromkeys(o.lemma for o in obligations_of(protocol) if o.lemma in needed and o not in done)
     stated = (*(p.name for p in protocol.ir.safety_properties), *(r.name for r in protocol.ir.refinements))
     asked = selection.lemmas or stated
@@ -172,7 +174,11 @@ def assumptions(protocol: type[Protocol]) -> list[str]:
     """The axioms of a proof."""
     ordered = [s.name for s in protocol.ir.sorts if s.ordered]
     orders = [f"{' and '.join(ordered)} {'are' if ordered[1:] else 'is'} totally ordered, with a least element"] if ordered else []
-    return [*(f"any two quorums of {name} intersect" for name in sorted(ir.sorts_with_quorums(protocol.ir))), *orders]
+    # The quorums of configurations are proved to intersect. This leaves the system of `--quorums`.
+    which = "fixed quorums" if protocol.ir.counting_facts else "quorums"
+    quorums = [f"any two {which} of {name} intersect" for name in sorted(ir.sorts_with_quorums(protocol.ir))]
+    stated = getattr(protocol, "rests_on", ())
+    return [*quorums, *orders, *(stated if isinstance(stated, tuple) else ())]
 
 
 def check_provable(protocol: type[Protocol]) -> None:
@@ -191,6 +197,14 @@ def check_provable(protocol: type[Protocol]) -> None:
             if definition.name == reserved:
                 raise definition.place.error(f"the name `{reserved}` is reserved in proofs; rename this method")
     known = [p.name for p in protocol.ir.of_kind("invariant")]
+    facts = arithmetic_of(protocol)
+    for prop in protocol.ir.properties:
+        if prop.name in facts:
+            raise prop.place.error(f"the name `{prop.name}` is reserved in this proof; rename this method")
+        for used in prop.uses:
+            if used not in (*known, *facts, *protocol.dropped_lemmas):
+                instead = nearest_or(used, [*known, *facts], "name an invariant or a lemma")
+                raise prop.place.error(f"`uses` of `{prop.name}` names `{used}`, which is not a lemma; {instead}")
     for theorem in protocol.theorems:
         if theorem not in known:
             instead = nearest_or(theorem, known, f"write one of {', '.join(known)}")
@@ -268,6 +282,7 @@ def _next_level(protocol: type[Protocol], wanted: Sequence[Obligation], found: M
     if any(o not in found or not found[o].discharged for o in wanted):
         return []
     assumed = {name for outcome in found.values() for support in outcome.support for name in support}
+    assumed.update(arithmetic_of(protocol))
     lemmas = [o for o in obligations_of(protocol) if o.lemma in assumed and o not in found]
     return lemmas or _definedness(protocol, wanted)
 

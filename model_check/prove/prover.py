@@ -14,7 +14,7 @@ from dataclasses import dataclass
 import z3
 
 from model_check.prove.finite_models import SmallClusters, SmallStep
-from model_check.prove.obligations import IMPLICATION, INITIATION, Encoding, Obligation, Query
+from model_check.prove.obligations import IMPLICATION, INITIATION, UNTOUCHED, Encoding, Obligation, Query
 from model_check.prove.sorts import subterms
 from spec.language import Protocol
 
@@ -81,12 +81,14 @@ class Prover:
 
     def usable(self, obligation: Obligation) -> list[str]:
         """The lemmas that may be assumed: none for an initial state, and only earlier theorems for a theorem."""
-        if obligation.action == INITIATION:
+        if obligation.lemma in self.encoding.arithmetic:
             return []
+        if obligation.action == INITIATION:
+            return list(self.encoding.facts)
         theorems = list(self.encoding.theorems)
         if obligation.action == IMPLICATION and obligation.lemma in theorems:
             theorems = theorems[: theorems.index(obligation.lemma)]
-        return [*self.encoding.lemmas, *theorems]
+        return [*self.encoding.facts, *self.encoding.lemmas, *theorems]
 
     def discharge(self, obligation: Obligation, hint: Discharge | None = None) -> Discharge:
         """Try to discharge an obligation. The lemmas of an earlier outcome, the `hint`, are tried first.
@@ -94,9 +96,6 @@ class Prover:
         If the first quick queries fail, the small clusters are searched next. Only then does the solver get its full time.
         """
         began = time.perf_counter()
-        if obligation in self.encoding.untouched:
-            paths, _ = self.encoding.paths(obligation.action)
-            return Discharge(obligation, "unsat", 0.0, ((obligation.lemma,),) * len(paths))
         queries = self.encoding.queries(obligation)
         used: list[Support] = []
         looked = False
@@ -125,10 +124,14 @@ class Prover:
 
     def formulas(self, query: Query, support: Support) -> list[z3.BoolRef]:
         """The formulas that must be unsatisfiable together."""
+        if query.is_arithmetic:
+            return [query.goal]
         return [*self.encoding.axioms, *query.facts, query.goal, *(self.known(name) for name in support)]
 
     def small_step(self, obligation: Obligation) -> SmallStep | None:
         """A counterexample to induction in a small cluster."""
+        if obligation.lemma in self.encoding.arithmetic:
+            return None
         return self.clusters.find(obligation, self.limits.timeout)
 
     def at_once(self, query: Query, obligation: Obligation, hint: Support | None, seconds: float) -> Support | None:
@@ -161,6 +164,9 @@ class Prover:
         own = (obligation.lemma,) if obligation.lemma in usable else ()
         if hint is not None and set(hint) <= {*usable, *self.encoding.totality}:
             yield hint
+        stated = self.encoding.properties.get(obligation.lemma)
+        if stated is not None and stated.uses:
+            yield (*own, *(name for name in stated.uses if name in usable))
         if usable:
             yield own
             # Leave out lemmas that produce ever new terms, at first.
@@ -184,6 +190,8 @@ class Prover:
 
     def check(self, query: Query, support: Support, seconds: float) -> z3.CheckSatResult:
         """One solver query, in a context of its own, so that the answer does not depend on earlier queries."""
+        if query is UNTOUCHED:
+            return z3.unsat
         solver = self._solver(seconds)
         context = solver.ctx
         try:

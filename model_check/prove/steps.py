@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 
 import z3
 
+from model_check.prove.configurations import new_group
 from model_check.prove.environment import Frame, Ground, Later, Naming, State
 from model_check.prove.formulas import Formulas
 from model_check.prove.sort_ends import stays
@@ -73,6 +74,10 @@ class Steps:
 
     def _choose(self, binder: ir.Binder, path: Path) -> Iterator[Path]:
         """A parameter as a constant of its domain, with one path for each shape that its value may have."""
+        if isinstance(binder.domain, ir.SubsetDomain) and self.universe.protocol.counting_facts:
+            group = new_group(self.universe, SetType(binder.domain.sort))
+            yield replace(path.fork().bind(binder.name, group), parameters=(*path.parameters, (binder.name, group)))
+            return
         if isinstance(binder.domain, ir.SubsetDomain):
             self.formulas.refuse(ir.Name(type=binder.type, name=binder.name), f"the parameter `{binder.name}: {binder.type}`")
         for _, within, value in self.formulas.range(binder.domain, binder.type, path.frame):
@@ -132,6 +137,9 @@ class Steps:
                 return [path] if rule and rule in self.formulas.without else self._assume(condition, True, path)
             case ir.Let(name=name, value=value):
                 return self._let(name, value, path)
+            case ir.If(condition=ir.Constant(), then=[ir.Store(keys=[_, *_])], otherwise=[]) if _is_harmless(statement):
+                # Each switch would double the number of paths.
+                return [path.store(self._merged((statement,), path.frame, path.ground))]
             case ir.If(condition=condition, then=then, otherwise=otherwise):
                 applies, fails = self._assume(condition, True, path.fork()), self._assume(condition, False, path.fork())
                 return [self._leave(path, p) for p in (*self.block(then, *applies), *self.block(otherwise, *fails))]
@@ -285,6 +293,10 @@ class Steps:
                 case _:
                     self.formulas.refuse(statement, f"`{type(statement).__name__}` within a `for`")
         return frame.state
+
+
+def _is_harmless(statement: ir.Statement) -> bool:
+    return not ir.may_lack_value(statement) and not ir.may_leave_scope(statement)
 
 
 def _join(test: z3.BoolRef, a: State, b: State, variable: str) -> Callable[[tuple[z3.ExprRef, ...]], Value]:

@@ -114,7 +114,7 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
         members = elements[sort.name]
         quorums = ["{" + ", ".join(members[i] for i in sorted(q)) + "}" for q in context.quorums[sort.cls](len(members))]
         lines.append(f"    {module.quorum(sort)} = {{{', '.join(quorums)}}}")
-    lines += [f"    {name} = {value}" for name, value in context.constants.items()]
+    lines += [f"    {name} = {context.constants[name]}" for name, _ in module.ir.constants]
     lines += ["    None = None"] if module.has_none else []
     # Symmetry would merge loops, so TLC must not check temporal properties with it.
     endless = [] if symmetry else [p.name for kind in ir.TEMPORAL for p in module.ir.of_kind(kind)]

@@ -30,6 +30,19 @@ NAMED: Final = {
     "one change at a time": "A leader appends a change of members only after it has applied the one before (dissertation, section 4.1).",
     "a simple change concerns one voter": "A change without a joint configuration adds or removes one voter (dissertation, section 4.1).",
     "a joint configuration needs both majorities": "A joint configuration decides with a majority of the old voters and one of the new (Raft, section 6).",
+    "end the joint configuration first": (
+        "A joint configuration lies between the old and the new one, and is committed before the new one (Raft, section 6)."
+    ),
+    "commit before a change": (
+        "A leader adds or removes a voter only after it has committed an entry of its term (correction to the dissertation, section 4.1: raft-dev, July 2015)."
+    ),
+    "read at the commit index or later": "A read waits until the leader has applied all that it had committed (dissertation, section 6.4).",
+    "read at an entry of the term": "A read waits until the leader has committed an entry of its own term (dissertation, section 6.4).",
+    "confirm no earlier term": "A node in a later term does not confirm a leader (dissertation, section 6.4).",
+    "a read needs a majority": "A leader answers a read after a majority has answered a later heartbeat (dissertation, section 6.4).",
+    "a lease needs an entry of the term": "A leader has a lease only from a committed entry of its own term (compare dissertation, section 6.4.1).",
+    "read only within the lease": "A leader answers reads alone only until its lease ends (dissertation, section 6.4.1).",
+    "wait for old leases": "A new leader commits nothing until the leases of earlier leaders have ended (compare dissertation, section 6.4.1).",
     "apply committed changes only": "etcd applies a change of members only after it is committed.",
     "apply committed changes before campaigning": "etcd starts no election while a committed change of members is not applied.",
 }
@@ -62,10 +75,8 @@ ENTRIES_FROM_LOG = "AppendEntries carries entries of the leader's log, its term 
 SNAPSHOT_NAMES_ITS_END = "InstallSnapshot carries the leader's term, and the index and term of the snapshot's last entry (Raft, Figure 13)."
 ACKNOWLEDGES_ITS_LOG = "The reply to AppendEntries says whether the log matched, and up to which entry it does (Raft, section 5.3)."
 CHANGE_AFTER_COMMIT = "A leader appends a change of members only after the one before is committed (dissertation, section 4.1)."
-TERM_BEFORE_CHANGE = (
-    "A leader adds or removes a voter only after it has committed an entry of its term (correction to the dissertation, section 4.1: raft-dev, July 2015)."
-)
-JOINT_CHANGE = "A joint configuration lies between the old and the new one, and is committed before the new one (Raft, section 6)."
+TERM_BEFORE_CHANGE = NAMED["commit before a change"]
+JOINT_CHANGE = NAMED["end the joint configuration first"]
 REPLIES = "A node replies only to a request that it received (Raft, Figure 2)."
 
 OFTEN: Final = {

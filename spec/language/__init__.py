@@ -35,9 +35,11 @@ Also in this folder:
 - `types.py`, `annotations.py`: types, and how they are written.
 - `environment.py`, `checks.py`: visible names, and checks beyond types.
 - `channels.py`, `captions.py`: faults of channels, and captions of actions.
+- `switches.py`, `configurations.py`: parts that a scope turns on, and records that say who decides.
 - `source.py`, `errors.py`: places and errors.
 """
 
+from spec.language.configurations import configuration
 from spec.language.context import Scope
 from spec.language.errors import IonianError, NotEnabled, ScopeError, SpecError
 from spec.language.protocol import (
@@ -73,6 +75,7 @@ from spec.language.values import (
     Seq,
     Set,
     Sort,
+    Switch,
     Volatile,
     Window,
     first,
@@ -110,10 +113,12 @@ __all__ = [
     "SpecError",
     "State",
     "Step",
+    "Switch",
     "Volatile",
     "Window",
     "action",
     "action_property",
+    "configuration",
     "constraint",
     "eventually",
     "eventually_always",

@@ -42,6 +42,11 @@ def is_constant(source: Source, node: ast.expr) -> bool:
     return isinstance(node, (ast.Name, ast.Attribute)) and _resolve(source, node) is values.Constant
 
 
+def declares_switch(source: Source, node: ast.expr) -> bool:
+    """Whether an annotation declares a switch."""
+    return isinstance(node, (ast.Name, ast.Attribute)) and _resolve(source, node) is values.Switch
+
+
 def read_variable(source: Source, node: ast.expr) -> tuple[str, Type, tuple[str, ...]]:
     """A variable's kind (persistent, volatile, history), its type, and the faults of its channels."""
     kind, faults = "persistent", set()

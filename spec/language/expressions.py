@@ -37,6 +37,8 @@ class ExpressionParser(Arithmetic):
 
     def _Call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
         if isinstance(node.func, ast.Attribute):
+            if node.func.attr == "filled" and self._global(node.func.value) is values.Map:
+                return self._filled_map(node, expected)
             return self._method(node, node.func)
         function = self._global(node.func)
         if function in (all, any):
@@ -173,6 +175,19 @@ class ExpressionParser(Arithmetic):
         type_ = MapType(tuple(b.type for b in binders), value.type)  # type: ignore[misc]  # sort domains checked above
         return ir.MapComprehension(type=type_, binders=binders, value=value)
 
+    def _filled_map(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        form = "Map.filled((Term, Index), value)"
+        sorts, given = self._plain_arguments(node, 2, "the sorts of the keys, and a value", form)
+        binders = []
+        for sort in sorts.elts if isinstance(sorts, ast.Tuple) else ():
+            domain, of = self.domain(sort)
+            binders.append(ir.Binder(self.env.unique("key"), of, domain))
+        keys = tuple(b.type for b in binders if isinstance(b.type, SortType) and isinstance(b.domain, ir.SortDomain))
+        if not keys or len(keys) < len(binders):
+            self.source.error(sorts, f"`{ast.unparse(sorts)}` is not a tuple of sorts", f"write {form}")
+        value = self.kept(given, expected.value if isinstance(expected, MapType) else None)
+        return ir.MapComprehension(type=MapType(keys, value.type), binders=tuple(binders), value=value)
+
     def _construct(self, node: ast.Call, cls: type) -> ir.Expr:
         type_ = type_of_class(self.source, node, cls)
         place = self.source.place(node)
@@ -185,7 +200,7 @@ class ExpressionParser(Arithmetic):
             self.source.error(node, found, f"the elements of {type_} are interchangeable: use a parameter or a variable")
         (argument,) = self._plain_arguments(node, 1, "one number", f"{type_}(0)")
         number = self.written_number(argument)
-        if number is None and isinstance(constant := self.parse(argument), ir.Constant):
+        if number is None and isinstance(constant := self.parse(argument), ir.Constant) and constant.type == INT:
             self.definitions.named_elements.append(ir.Constant(type=type_, name=constant.name, place=place))
             return self.definitions.named_elements[-1]
         if number is None or number < 0:

@@ -12,7 +12,7 @@ from itertools import takewhile
 from types import FunctionType
 
 from spec.language import ir
-from spec.language.annotations import is_constant, read_type, read_value_type, read_variable
+from spec.language.annotations import declares_switch, is_constant, read_type, read_value_type, read_variable
 from spec.language.captions import read_caption
 from spec.language.channels import add_faults
 from spec.language.checks import check_protocol
@@ -38,6 +38,8 @@ class Definitions:
         self.variables: dict[str, ir.Variable] = {}
         self.constants: dict[str, str] = {}
         """The description of each constant of the scope."""
+        self.switches: set[str] = set()
+        """Those constants that are switches."""
         self.refused: dict[str, SpecError] = {}
         """The variables whose declarations are refused. Their use is no new error."""
         self.owners: dict[str, type] = {}
@@ -205,6 +207,9 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
     for name, method in definitions.methods.items():
         with definitions.noting():
             match method.kind:
+                case kind if name in _names_in(cls, "dropped_lemmas"):
+                    if kind != "lemma":
+                        raise method.place.error(f"only a lemma can be dropped; remove `{name}` from `dropped_lemmas`")
                 case "action":
                     actions.append(_action(definitions, method))
                 case "lane":
@@ -229,7 +234,9 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
         doc=docstring(tree),
         sorts=(),
         variables=variables,
-        constants=tuple(definitions.constants.items()),
+        constants=tuple(item for item in definitions.constants.items() if item[0] not in definitions.switches),
+        switches=tuple(item for item in definitions.constants.items() if item[0] in definitions.switches),
+        counting_facts=tuple(_fact(definitions, name) for name in _names_in(cls, "counting_facts")),
         init=replace(init, body=(*(_emptied(v) for v in variables if v.channels), *init.body)),
         actions=tuple(actions),
         properties=tuple(properties),
@@ -239,6 +246,22 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
         lane=lane,
         place=source.place(tree),
     )
+
+
+def _names_in(cls: type, attribute: str) -> tuple[str, ...]:
+    """The names of methods that an attribute of the class lists."""
+    names = getattr(cls, attribute, ())
+    if not isinstance(names, tuple) or not all(isinstance(name, str) and hasattr(cls, name) for name in names):
+        raise class_text(cls).place_of(attribute).error(f'`{attribute}` must list methods of the class; write {attribute} = ("name",)')
+    return names
+
+
+def _fact(definitions: Definitions, name: str) -> ir.Helper:
+    text = class_text(definitions.members.cls)
+    found = definitions.method(text.source, text.tree, name)
+    if not isinstance(found, ir.Helper) or found.body.type != BOOL:
+        raise found.place.error(f"the counting fact `{name}` must be true or false; write `-> bool`")
+    return found
 
 
 def _emptied(channels: ir.Variable) -> ir.Statement:
@@ -258,7 +281,9 @@ def _declare(definitions: Definitions, declared: Declaration) -> None:
     """Enter a state variable or a constant; the literal below it, if any, documents it."""
     source, item, name, following = declared.source, declared.line, declared.name, declared.following
     doc = "".join(inspect.cleandoc(str(s.value.value)) for s in following if isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))
-    if is_constant(source, item.annotation):
+    if declares_switch(source, item.annotation):
+        definitions.switches.add(name)
+    if name in definitions.switches or is_constant(source, item.annotation):
         if item.value is not None:
             source.error(item.value, f"the constant `{name}` has a value here", f"set it in `default_scope`: Scope({name}={ast.unparse(item.value)})")
         if name in dir(definitions.members.base):
@@ -413,7 +438,10 @@ def _property(definitions: Definitions, method: Definition) -> ir.Property:
     env = Environment({name: i == 1 for i, name in enumerate(names)}, in_action=False)
     body = BodyParser(source, definitions, env).value_body(tree.body, BOOL, tree)
     topic = _topic(method) if kind == "lemma" else ""
-    return ir.Property(tree.name, "invariant" if kind == "lemma" else kind, on_step, body, docstring(tree), source.place(tree), topic)
+    uses = method.mark.uses if method.mark else ()
+    if not isinstance(uses, tuple) or not all(isinstance(name, str) for name in uses):
+        source.error(tree, f"`uses` of the lemma `{tree.name}` is not a tuple of names", 'write uses=("other_lemma",)')
+    return ir.Property(tree.name, "invariant" if kind == "lemma" else kind, on_step, body, docstring(tree), source.place(tree), topic, uses=uses)
 
 
 def _temporal(definitions: Definitions, source: Source, tree: ast.FunctionDef, kind: str) -> ir.Property:

@@ -21,6 +21,7 @@ from spec.language.live.reading import clear_caches, members_of, reading_of, unt
 from spec.language.live.witness import compare
 from spec.language.parser import read_protocol
 from spec.language.source import class_text
+from spec.language.switches import with_switches
 from spec.language.types import SortType, elements_of
 from spec.language.values import ChannelSlot, Map, Seq, quorums, rule_id, show, sort_key, subsets
 from spec.quorums import majorities
@@ -97,9 +98,9 @@ def leads_to(method: F) -> F:
     return Mark("leads_to")(method)
 
 
-def lemma(topic: str) -> Callable[[F], F]:
-    """An invariant that a proof rests on, under the topic that it belongs to."""
-    return _with_argument("lemma", topic)
+def lemma(topic: str, *, uses: tuple[str, ...] = ()) -> Callable[[F], F]:
+    """An invariant that a proof rests on, under the topic that it belongs to. The prover tries the lemmas in `uses` first."""
+    return Mark("lemma", topic, uses) if uses else _with_argument("lemma", topic)
 
 
 def refines(abstract: type[Protocol]) -> Callable[[F], F]:
@@ -155,8 +156,7 @@ class State:
             if old == new:
                 continue
             if isinstance(old, Map):
-                pairs = zip(old.items(), new.items(), strict=True)
-                lines += [_change(f"{name}[{_key(k)}]", a, b) for (k, a), (_, b) in pairs if a != b]
+                lines += [_change(f"{name}[{_key(k)}]", a, b) for k, a, b in old.changes(new)]
             else:
                 lines.append(_change(name, old, new))
         return lines
@@ -212,6 +212,10 @@ class Protocol:
     """For liveness: actions that happen in the end if they are possible again and again."""
     theorems: ClassVar[tuple[str, ...]] = ()
     """For a proof: invariants that follow from the lemmas and the theorems before them."""
+    dropped_lemmas: ClassVar[tuple[str, ...]] = ()
+    """For a proof: lemmas of a base class that this proof neither shows nor uses."""
+    counting_facts: ClassVar[tuple[str, ...]] = ()
+    """For a proof: helpers that are true for all configurations and sets. The prover shows them by counting."""
 
     is_variant: ClassVar[bool] = False
     """Whether the class may replace the actions of its base class: `class Careless(Raft, variant=True)`."""
@@ -233,11 +237,12 @@ class Protocol:
         refresh(type(self))
         self.__read__ = reading_of(type(self))
         self.scope = self._complete(scope)
+        switches = _set_switches(self, has_quorums=bool(quorums))
         self.without = frozenset(self.rule_named(name) for name in without)
         self.quorum_systems = dict(quorums or {})
         by_name = {s.name: s.cls for s in self.ir.sorts}
         systems = {cls: self.quorum_systems.get(sort_option(name), majorities) for name, cls in by_name.items()}
-        constants = {name: self.scope.sizes[name] for name, _ in self.ir.constants}
+        constants = {name: self.scope.sizes[name] for name, _ in self.ir.constants} | switches
         self.context = Context({c: self.scope.sizes[sort_option(n)] for n, c in by_name.items()}, self.without, systems, constants)
         self._names = tuple(v.name for v in self.ir.variables)
         self._maps = self._maps_by_action()
@@ -263,9 +268,12 @@ class Protocol:
     def _complete(cls, scope: Scope | None) -> Scope:
         names = cls.scope_names()
         given = scope or cls.default_scope or Scope()
+        switches = {name: given.sizes.get(name, 0) for name, _ in cls.ir.switches}
         for name in given.sizes:
-            if name not in names:
-                raise ScopeError(f"{cls.ir.name} has no sort `{name}`; its sorts are {', '.join(names)}{did_you_mean(name, names)}")
+            if switches.get(name, 0) not in (0, 1):
+                raise ScopeError(f"`{name}` is a switch: write 1 for on or 0 for off, got {switches[name]}")
+            if name not in names and name not in switches:
+                raise ScopeError(f"{cls.ir.name} has no sort `{name}`; its sorts are {', '.join(names)}{did_you_mean(name, names | switches)}")
         for name in names:
             if name not in given.sizes:
                 raise ScopeError(f"the scope has no size for `{name}`; write Scope({', '.join(f'{n}={given.sizes.get(n, 2)}' for n in names)})")
@@ -282,7 +290,7 @@ class Protocol:
             name, least = sort_option(element.type.name), number + 1 - element.type.cls.beyond
             if given.sizes[name] < least:
                 raise ScopeError(f"{short_path(str(element.place))}: {element.type}({number}) lies outside the scope; write {name}={least} or more")
-        return Scope(**{name: given.sizes[name] for name in names})
+        return Scope(**{name: given.sizes[name] for name in names}, **{name: 1 for name in switches if switches[name]})
 
     @classmethod
     def rule_named(cls, name: str) -> str:
@@ -302,7 +310,8 @@ class Protocol:
 
         It is a `State`; a spec, which sees states as instances of the protocol, may treat it as one.
         """
-        return cast(Self, cls._freeze(tuple(v.name for v in cls.ir.variables), variables))
+        names = (v.name for v in cls.ir.variables if v.name in variables or not cls.ir.switches)
+        return cast(Self, cls._freeze(tuple(names), variables))
 
     @staticmethod
     def _freeze(names: tuple[str, ...], variables: Mapping[str, Any]) -> State:
@@ -444,7 +453,7 @@ def _read(cls: type[Protocol]) -> None:
     for sort in reading.ir.sorts:
         if options.setdefault(sort_option(sort.name), sort) != sort:
             raise reading.ir.place.error(f"the scope would have two sorts called `{sort_option(sort.name)}`; define one, and import it")
-    for name, _ in reading.ir.constants:
+    for name, _ in (*reading.ir.constants, *reading.ir.switches):
         if name in options:
             raise reading.ir.place.error(f"the scope would have a sort and a constant called `{name}`; rename one of the two")
         if name not in vars(cls):
@@ -452,6 +461,27 @@ def _read(cls: type[Protocol]) -> None:
     cls.ir, cls.syntax_tree = reading.ir, class_text(cls).tree
     reading.members = members_of(cls)
     type.__setattr__(cls, "__reading__", reading)
+
+
+def _set_switches(protocol: Protocol, has_quorums: bool) -> dict[str, bool]:
+    """Give a protocol the IR of its scope's switches, and return their values."""
+    cls = type(protocol)
+    values = {name: name in protocol.scope.sizes for name, _ in cls.ir.switches}
+    if not values:
+        return values
+    on = frozenset(name for name in values if values[name])
+    off = [f"{name} (--{name.replace('_', '-')} 1)" for name in values if name not in on]
+    vars(protocol)["ir"] = _switched(cls, on)  # type: ignore[arg-type]  # classes are hashable
+    vars(protocol)["leaves_out"] = ", ".join(filter(None, [cls.leaves_out, *off]))
+    if has_quorums and on and not tree.sorts_with_quorums(protocol.ir):
+        raise ScopeError(f"with {' and '.join(sorted(on))}, {cls.ir.name} does not use a quorum system; leave out the one or the other")
+    return values
+
+
+@until_read_again
+@functools.lru_cache(maxsize=64)
+def _switched(cls: type[Protocol], on: frozenset[str]) -> tree.ProtocolIR:
+    return with_switches(cls.ir, on)
 
 
 def _constant(name: str) -> property:

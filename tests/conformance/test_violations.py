@@ -115,7 +115,7 @@ def test_a_hint_that_the_spec_refuses_is_shown_with_the_guard_and_its_values(mon
     monkeypatch.setattr("impl.raft.core.election.count_vote", lambda node, voter, granted: __import__("impl.raft.election").raft.election.become_leader(node))
     found = violation(lambda c: c.elect(1))
     (refusal,) = found.refusals
-    assert (refusal.step.action, refusal.conjunct) == ("become_leader", "is_quorum(self.votes_granted[n], Node)")
+    assert (refusal.step.action, refusal.conjunct) == ("become_leader", "self.has_quorum(n, self.votes_granted[n])")
     assert refusal.rule == "leader needs a majority of votes"
     assert dict(refusal.values)["self.votes_granted[n]"] == "{n1}"
     assert reason_of(found) == "n1 became leader with votes from n1 only; the spec requires a majority"

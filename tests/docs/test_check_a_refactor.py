@@ -65,5 +65,5 @@ def test_its_commands_work():
 
 def test_its_tables_have_every_variable_and_every_step():
     told = set(re.findall(r"`(\w+)`", DOCUMENT))
-    assert {v.name for v in DeployedRaft.ir.variables if v.kind != "history"} <= told  # the sets of messages too
-    assert {a.name for a in DeployedRaft.ir.actions} - {a.name for a in Raft.ir.actions} <= told
+    assert {v.name for v in DeployedRaft().ir.variables if v.kind != "history"} <= told  # the sets of messages too
+    assert {a.name for a in DeployedRaft().ir.actions} - {a.name for a in Raft.ir.actions} <= told

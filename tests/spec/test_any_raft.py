@@ -38,7 +38,7 @@ MESSAGES = {"RequestVote": "vote_requests", "VoteReply": "vote_replies", "Append
 def _walk(protocol: type[AnyRaft], seed: int, taken: Counter[str]) -> bool:
     """Whether a random run of three nodes violates a property. It prefers progress: with equal chances for all steps, nothing is ever committed."""
     run, chance = Run(protocol(Scope(node=3, term=40, index=4, value=2))), random.Random(seed)
-    kinds = {a.name: [p.annotation for p in signature(getattr(protocol, a.name)).parameters.values()][1:] for a in protocol.ir.actions}
+    kinds = {a.name: [p.annotation for p in signature(getattr(protocol, a.name)).parameters.values()][1:] for a in run.protocol.ir.actions}
     weights = [60 if name.startswith(PROGRESS) else 10 if name in ("client_request", "share_snapshot", "vote_for_itself") else 1 for name in kinds]
     for name in chance.choices(list(kinds), weights, k=4000):
         term = max(int(run.peek("current_term", n)) for n in (A, B, C))

@@ -14,11 +14,13 @@ THREE = Scope(node=3, term=2, index=1, value=1)
 
 
 def test_nothing_of_raft_is_changed():
-    own = {a.name: a for a in DeployedRaft.ir.actions}
+    own = {a.name: a for a in DeployedRaft().ir.actions}
     assert {a.name for a in Raft.ir.actions} < own.keys()
     for action in Raft.ir.actions:
         kept, added = own[action.name].body[: len(action.body)], own[action.name].body[len(action.body) :]
-        assert kept == action.body
+        for statement, original in zip(kept, action.body, strict=True):
+            # `has_quorum` is replaced. For fixed members it asks `is_quorum`, too.
+            assert statement == original or all(any(isinstance(n, ir.IsQuorum) for n in ir.walk(s)) for s in (statement, original))
         assert all(isinstance(s, ir.Store) and s.variable == "counted" for s in added)
     assert {p.name for p in Raft.ir.properties} < {p.name for p in DeployedRaft.ir.properties}
 

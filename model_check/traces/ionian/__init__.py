@@ -22,7 +22,7 @@ lines).
 `late_messages.py` decides about a message that leaves after its moment. The spec may know more than a node: knowledge only permits steps. So a
 node may show a lower commit index than the spec's.
 
-**Members** may change: `members.py` gives the spec the quorums of the configuration that a node knows from its log.
+**Members** may change: a configuration entry is a step `change_members` of the spec. `members.py` translates it.
 
 **Disks** need not be empty when the trace begins (`given_disks.py`), but must fit each other and the messages from before
 (`before_the_trace.py`). After an invalid line, the check can go on (`after_mismatch.py`).

@@ -46,6 +46,8 @@ def deliver(steps: Steps, m: Message) -> None:
         said = AppendEntries(Term(m.term), steps.nodes[m.source], Index(0), Term(0), Window(Index, 0, tuple(log)), Index(len(log)))
     elif isinstance(said, AppendEntries):
         steps.members.note(said.prev_log_index, m.said[2])
+    if isinstance(said, AppendEntries):
+        steps.members.take_as_given(steps.run, said.entries, said.prev_log_term, int(said.prev_log_index))
     steps.sent[m] = said
     if said is not None:
         steps.run.add(MAKERS[m.kind][1], said)

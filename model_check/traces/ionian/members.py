@@ -1,12 +1,10 @@
 """Changes of members: who votes, as each node knows it from its log.
 
-A configuration is an entry of the log. A node uses the latest one in its log, committed or not (Ongaro's dissertation, section 4.1). The spec asks for
-quorums of nodes, and gets those of the configuration that the node of the step uses.
-
-Raft is safe as long as any two quorums that may decide at the same time share a node. The rules for a change see to that (`broken_rule`).
+The rules stand in `spec/members.py`. This module translates configurations for the spec, and has the sentences for broken rules.
 
 Fixed members may commit with more or fewer nodes than a majority (Howard, Malkhi and Spiegelman, "Flexible Paxos", 2016). An election then needs
-enough nodes to share one with every commit, and still a majority: a term must have only one leader.
+enough nodes to share one with every commit, and still a majority: a term must have only one leader. The spec gets these as its quorum system.
+Its proof does not cover them.
 """
 
 from __future__ import annotations
@@ -15,11 +13,14 @@ import functools
 from collections.abc import Iterable, Sequence
 from itertools import combinations, product
 
+from model_check.behaviour.run import Run
 from model_check.behaviour.wording import listed
 from model_check.traces.ionian.lines import Configuration, Header, ShownEntry
-from model_check.traces.raft_rules import CHANGE_AFTER_COMMIT, JOINT_CHANGE, NAMED, TERM_BEFORE_CHANGE
+from model_check.traces.raft_rules import CHANGE_AFTER_COMMIT, JOINT_CHANGE, NAMED
 from model_check.traces.reasons import Reason
-from spec.replicated_log import Entry
+from spec import members as spec
+from spec.raft import Node
+from spec.replicated_log import Entry, Index, Term
 
 
 class Members:
@@ -37,6 +38,21 @@ class Members:
         for index, (term, command) in enumerate(entries, before + 1):
             if isinstance(command, Configuration):
                 self._found.setdefault((index, term), command)
+
+    def spoken(self, configuration: Configuration) -> spec.Configuration:
+        """The spec's configuration."""
+        voters, old_voters = (frozenset(Node(self.place[name]) for name in group) for group in configuration)
+        return spec.Configuration(voters, old_voters)
+
+    def take_as_given(self, run: Run, entries: Iterable[Entry], term: int = 0, before: int = 0) -> None:
+        """Give the spec the configurations of entries that no step has appended. They follow entry `before`, of `term`."""
+        if not self._found:
+            return
+        present = run.peek("configuration", Term(term), Index(before))
+        for index, entry in enumerate(entries, before + 1):
+            if shown := self._found.get((index, entry.term)):
+                present = self.spoken(shown)
+            run.assign("configuration", (entry.term, Index(index)), present)
 
     def latest(self, log: Sequence[Entry], last: int) -> tuple[int, Configuration]:
         """The latest configuration in a log up to an index, and where it stands. Index 0 is the beginning."""
@@ -63,29 +79,16 @@ def _quorums(voters: tuple[int, ...], old_voters: tuple[int, ...]) -> tuple[froz
     return tuple(a | b for a, b in product(new, old)) if old_voters else new
 
 
-def broken_rule(name: str, index: int, old: Configuration, new: Configuration, commit_index: int, commits_own_term: bool) -> Reason | None:
-    """The rule that forbids a leader to append a configuration; None if it may.
-
-    Args:
-        name: The leader.
-        index: Where the present configuration stands in the log.
-        old: The present configuration.
-        new: The one that the leader appends.
-        commit_index: The leader's commit index.
-        commits_own_term: Whether the leader has committed an entry of its term.
-    """
-    changed = sorted(map(str, {*old.voters} ^ {*new.voters}))
-    if index > commit_index:
+def forbidden_change(rule: str, name: str, index: int, old: Configuration, new: Configuration) -> Reason:
+    """The sentence for a rule of the spec that forbids leader `name` to go from `old`, at `index`, to `new`."""
+    voters = listed(map(str, old.voters))
+    if rule == "one change at a time":
         return Reason(f"{name} must not append another change of members yet: the one at entry {index} is not committed", CHANGE_AFTER_COMMIT)
-    if old.old_voters and (changed or new.old_voters):
-        return Reason(f"{name} must first end the joint configuration: the next one must have the voters {listed(map(str, old.voters))}", JOINT_CHANGE)
-    if new.old_voters and {*new.old_voters} != {*old.voters}:
-        return Reason(f"{name} must begin the joint configuration with the old_voters {listed(map(str, old.voters))}", JOINT_CHANGE)
-    if old.old_voters or new.old_voters or not changed:
-        return None
-    if len(changed) > 1:
-        why = f"{name} must not change {listed(changed)} at once: this needs a joint configuration"
-        return Reason(why, NAMED["a simple change concerns one voter"])
-    if not commits_own_term:
-        return Reason(f"{name} must not change the members yet: it has not committed an entry of its term", TERM_BEFORE_CHANGE)
-    return None
+    if rule == "commit before a change":
+        return Reason(f"{name} must not change the members yet: it has not committed an entry of its term", NAMED[rule])
+    if rule == "a simple change concerns one voter":
+        changed = sorted(map(str, {*old.voters} ^ {*new.voters}))
+        return Reason(f"{name} must not change {listed(changed)} at once: this needs a joint configuration", NAMED[rule])
+    if old.old_voters:
+        return Reason(f"{name} must first end the joint configuration: the next one must have the voters {voters}", JOINT_CHANGE)
+    return Reason(f"{name} must begin the joint configuration with the old_voters {voters}", JOINT_CHANGE)

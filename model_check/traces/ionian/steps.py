@@ -14,7 +14,7 @@ from model_check.behaviour.run import Run
 from model_check.traces.ionian.given_disks import GivenDisk, common_length
 from model_check.traces.ionian.late_messages import Leadership
 from model_check.traces.ionian.lines import LIMIT, Configuration, Header, Line, Message, Shown, ShownEntry
-from model_check.traces.ionian.members import Members, broken_rule
+from model_check.traces.ionian.members import Members, forbidden_change
 from model_check.traces.ionian.reasons import state_mismatch, step_mismatch
 from model_check.traces.ionian.roles import steps_to_role
 from model_check.traces.raft_rules import ENTRIES_OF_ITS_TERM
@@ -63,15 +63,22 @@ class Steps:
         """For each node, what it had in the terms that it has led since its last start."""
         self.members = Members(header)
         self._acting = self.nodes[0]
-        """The node whose step is taken. Its configuration says what a quorum is."""
+        """The node whose step is taken. With `commit_quorum`, its role says what a quorum is."""
         self._values: dict[str | Configuration, Value] = {}
         self._commands: list[str | Configuration] = []
         self.entry = functools.cache(self._entry)
-        scope = Scope(node=len(header.nodes), term=HUGE, index=HUGE, value=HUGE)
-        protocol = AnyRaft(scope, quorums={"node": lambda _: self.quorums(self._acting)})
-        self.run = Run(protocol)
+        self.run = self._new_run()
         if given:
             self._start_with(given)
+
+    def _new_run(self) -> Run:
+        """A run in which the header's voters vote."""
+        scope = Scope(node=len(self.nodes), term=HUGE, index=HUGE, value=HUGE)
+        if self.header.commit_quorum is not None:
+            return Run(AnyRaft(scope, quorums={"node": lambda _: self.quorums(self._acting)}))
+        run = Run(AnyRaft(scope.replace(members=1)))
+        run.take("bootstrap", self.members.spoken(self.members.first).voters)
+        return Run(run.protocol, run.state)
 
     def _start_with(self, given: Mapping[int, GivenDisk]) -> None:
         """Begin the run with something on some disks. Candidates and leaders know the votes and the entries on the other disks."""
@@ -108,6 +115,7 @@ class Steps:
         self.run.assign("voted_for", n, None if shown.voted_for is None else self.nodes[shown.voted_for])
         self.run.assign("role", n, ROLE_OF[shown.role])
         self.run.assign("log", n, Seq(Index, 0, tuple(log)))
+        self.members.take_as_given(self.run, log)
         self.run.assign("commit_index", n, Index(shown.commit_index))
         if shown.snapshot_index is not None:
             self.run.assign("snapshot_index", n, Index(shown.snapshot_index))
@@ -203,15 +211,21 @@ class Steps:
 
     def append(self, n: Node, entry: ShownEntry) -> None:
         """Let leader `n` append an entry. Raises TraceMismatch if a rule for changes of members forbids it."""
-        run, command = self.run, entry[1]
+        run, command, value = self.run, entry[1], self.entry(entry).value
+        if not isinstance(command, Configuration) or run.peek("role", n) is not Role.LEADER:
+            self.take("client_request", n, value)
+            return
         index, old = self.configuration(n)
-        self.take("client_request", n, self.entry(entry).value)
-        log, commit, term = run.peek("log", n), run.peek("commit_index", n), run.peek("current_term", n)
-        if isinstance(command, Configuration):
-            reason = broken_rule(self.name(n.number), index, old, command, commit, commit > 0 and log[commit - 1].term == term)
-            if reason is not None:
-                raise TraceMismatch("client_request", "the change is allowed", reason.why, rule=reason.rule)
-            self.members.note(len(log) - 1, [entry])
+        new, last = self.members.spoken(command), len(run.peek("log", n))
+        step = ("change_members", n, value, new.voters, bool(new.old_voters))
+        taken = run.take(*step)
+        # The spec chooses the old voters itself, so they are compared.
+        if taken and run.peek("configuration", run.peek("current_term", n), Index(last + 1)) == new:
+            self.members.note(last, [entry])
+            return
+        rule = run.refusal(*step).rule if self.explains and not taken else ""
+        reason = forbidden_change(rule, self.name(n.number), index, old, command)
+        raise TraceMismatch("client_request", "the change is allowed", reason.why, rule=reason.rule)
 
     def mismatch(self, action: str, *arguments: Any) -> TraceMismatch:
         """The reason why a step is not possible."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from spec.language.ir.expressions import NOWHERE, Binder, Const, Constant, Expr, Node, Place
+from spec.language.ir.expressions import NOWHERE, Binder, Const, Constant, Expr, Helper, Node, Place
 from spec.language.types import KeyType, MapType, SortType, Type, are_channels
 
 
@@ -145,6 +145,8 @@ class Property:
     """A temporal property must hold for each choice of these."""
     premise: Expr | None = None
     """For `@leads_to`: the condition that leads to `body`."""
+    uses: tuple[str, ...] = field(default=(), compare=False)
+    """For a lemma: other lemmas that the prover tries first."""
 
 
 TEMPORAL = ("eventually", "leads_to", "infinitely_often", "eventually_always")
@@ -183,6 +185,10 @@ class ProtocolIR:
     """The elements that the spec names by their numbers, as in `Term(3)`; 0 aside, which every scope has."""
     lane: tuple[str, SortType] | None = field(default=None, compare=False)
     """The method that sums up an element of a sort, each of which is a lane of a counterexample."""
+    switches: tuple[tuple[str, str], ...] = field(default=(), compare=False)
+    """The name and the description of each switch. Only the IR of a class reads them (`switches.py`)."""
+    counting_facts: tuple[Helper, ...] = field(default=(), compare=False)
+    """For a proof: helpers that are true for all configurations and sets."""
 
     def variable(self, name: str) -> Variable:
         """The variable of that name."""

@@ -280,7 +280,7 @@ class SortSize(Expr):
 
 
 class Constant(Expr):
-    """A plain number that the scope sets, never negative; or the element with this number."""
+    """A plain number that the scope sets, never negative; the element with this number; or a switch."""
 
     name: str
 

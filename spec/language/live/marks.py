@@ -24,6 +24,7 @@ class Mark:
 
     kind: str
     argument: object = None
+    uses: tuple[str, ...] = ()
 
     def __call__(self, method: T) -> T:
         """A marked copy of a function. The original may serve elsewhere, with another kind."""

@@ -56,7 +56,7 @@ class _Witness:
 
     def marked_methods(self) -> None:
         """Each name that some class marks is in the IR, with this kind."""
-        kinds = _kinds(self.reading.ir)
+        kinds = dict.fromkeys(getattr(self.cls, "dropped_lemmas", ()), "lemma") | _kinds(self.reading.ir)
         for name, members in self.live.items():
             mark = next(filter(None, map(mark_within, members)), None)
             if mark and mark.kind != "lane" and name != "init" and kinds.get(name) != mark.kind:
@@ -86,7 +86,7 @@ class _Witness:
         for name in (variable.name for variable in self.reading.ir.variables):
             if name in self.live and inspect.isdatadescriptor(self.live[name][0]):
                 raise self.error(name, f"an attribute of the class hides the variable `{name}`; remove it")
-        for name, _ in self.reading.ir.constants:
+        for name, _ in (*self.reading.ir.constants, *self.reading.ir.switches):
             if not all(map(is_generated, self.live[name])):
                 raise self.error(name, f"the constant `{name}` has a value in a class; set it in `default_scope`")
         for name, number in self.reading.numbers.items():

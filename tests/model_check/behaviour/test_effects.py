@@ -9,7 +9,7 @@ from spec.deployed_raft import DeployedRaft
 from spec.language.ir import written
 from spec.multi_paxos import MultiPaxos
 
-SPEC = DeployedRaft.ir
+SPEC = DeployedRaft().ir
 MESSAGES = {"vote_requests", "vote_replies", "append_requests", "append_replies"}
 
 
@@ -25,6 +25,13 @@ def test_every_variable_is_compared_or_only_enables_steps():
     # What a candidate or a leader knows of others. The spec takes in each message that arrives, so it knows at least what the node knows.
     knowledge = {"votes_granted", "next_index", "match_index", "counted"}
     assert compared | knowledge == {v.name for v in SPEC.variables if v.kind != "history"}
+
+
+def test_members_reads_and_leases_write_only_their_own_node_and_the_configurations():
+    for action in DeployedRaft.ir.actions:
+        for variable, key in writes(action.body):
+            if DeployedRaft.ir.variable(variable).kind != "history":
+                assert key == action.parameters[0].name or variable in {*MESSAGES, "configuration"}
 
 
 def test_the_variables_that_an_action_writes():

@@ -274,12 +274,12 @@ def test_two_votes_in_a_term(tmp_path: Path) -> None:
 
 def test_a_leader_without_votes(tmp_path: Path) -> None:
     lines = [*ELECTION[:-1], step("a", **LEADS)]
-    assert_refused([HEADER, *lines], tmp_path, line=9, action="become_leader", conjunct="is_quorum(self.votes_granted[n], Node)")
+    assert_refused([HEADER, *lines], tmp_path, line=9, action="become_leader", conjunct="self.has_quorum(n, self.votes_granted[n])")
 
 
 def test_a_commit_without_a_majority(tmp_path: Path) -> None:
     lines = [*REPLICATION[:-2], step("a", **LEADS, **X, commit_index=1)]
-    conjunct = "is_quorum({p for p in Node if p == n or i <= self.match_index[n, p]}, Node)"
+    conjunct = "self.has_quorum(n, Set({p for p in Node if p == n or i <= self.match_index[n, p]}))"
     assert_refused([HEADER, *lines], tmp_path, line=13, action="advance_commit", conjunct=conjunct)
 
 
@@ -308,7 +308,7 @@ def test_an_answer_to_whom_nobody_has_heard(tmp_path: Path) -> None:
 
 def test_a_vote_of_an_earlier_term_does_not_count(tmp_path: Path) -> None:
     lines = [*ELECTION[:7], step("a", term=2, voted_for="a", role="candidate"), receive(VOTED, **{**LEADS, "term": 2})]
-    assert_refused([HEADER, *lines], tmp_path, line=10, action="become_leader", conjunct="is_quorum(self.votes_granted[n], Node)")
+    assert_refused([HEADER, *lines], tmp_path, line=10, action="become_leader", conjunct="self.has_quorum(n, self.votes_granted[n])")
 
 
 def test_an_answer_of_an_earlier_term_does_not_count(tmp_path: Path) -> None:
@@ -325,7 +325,7 @@ def test_an_answer_of_an_earlier_term_does_not_count(tmp_path: Path) -> None:
         receive(voted, **leads),
         receive(stored("b", 1), **leads, commit_index=1),
     ]
-    conjunct = "is_quorum({p for p in Node if p == n or i <= self.match_index[n, p]}, Node)"
+    conjunct = "self.has_quorum(n, Set({p for p in Node if p == n or i <= self.match_index[n, p]}))"
     assert_refused([HEADER, *lines], tmp_path, line=19, action="advance_commit", conjunct=conjunct)
 
 
@@ -394,7 +394,7 @@ def test_the_format_is_found_and_the_report_names_everything(tmp_path: Path, cap
     assert f"VALID {good}: 13 events match the spec" in shown
     assert "a must not become leader of term 1: it has the votes of only 1 of 3 nodes (a), and a majority is 2." in shown
     assert "rule: A candidate needs the votes of a majority to become leader (Raft, section 5.2)." in shown
-    assert "guard: is_quorum(self.votes_granted[n], Node), spec/raft.py:" in shown
+    assert "guard: self.has_quorum(n, self.votes_granted[n]), spec/raft.py:" in shown
     assert "state of a before: term 1, voted_for a, role candidate" in shown
     assert f"INVALID at line 9 of {bad}, after 7 valid events" in shown
     assert shown.endswith('ionian break raft --rule "leader needs a majority of votes"')

@@ -1,0 +1,11 @@
+"""The parts of the proof of `spec/deployed_raft.py`, in the order in which to read them.
+
+`README.md` explains the argument, and `../deployed_raft.py` puts the parts together.
+
+- `history.py`: history variables, and the definitions that the lemmas use.
+- `logs.py`: logs with snapshots and lost writes; intact entries survive.
+- `configurations.py`: which quorums intersect; configurations stay near the committed log.
+- `commits.py`: a winner has all committed entries, and a leader commits only what stays.
+- `reads.py`: no read is stale.
+- `drift.py`: how long a new leader must wait for old leases.
+"""

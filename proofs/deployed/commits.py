@@ -1,0 +1,390 @@
+"""Why committed entries stay while quorums change.
+
+A winner meets the quorum that committed the first entry that it would lack. And a leader that
+commits an entry meets the electors of the first later leader that would lack it.
+"""
+
+from __future__ import annotations
+
+from proofs.deployed.configurations import DeployedConfigurations
+from proofs.deployed.history import Count
+from spec.language import Set, lemma
+from spec.raft import Node, Role
+from spec.replicated_log import Index, Term
+
+
+class DeployedCommits(DeployedConfigurations):
+    """Lemmas about counts, winners and commits."""
+
+    def has_reason(self, b: Index) -> bool:
+        """Always true. In a goal, it makes the prover give names to the fields of a count."""
+        return self.reason[b].term >= 0
+
+    # --- Counts
+
+    @lemma("commitment")
+    def commit_points_are_justified(self) -> bool:
+        """Every commit point is that of a leader of this or an earlier term."""
+        return all(
+            self.commit_point[t].term <= t
+            and self.commit_point[t].index <= self.commit_point[self.commit_point[t].term].index
+            and self.started(self.commit_point[t].term)
+            for t in Term
+            if self.commit_point[t].index > 0
+        )
+
+    @lemma("counts")
+    def commits_were_counted(self) -> bool:
+        """Every step up to a commit point has a count of this or an earlier term."""
+        return all(
+            self.reason[b].term <= t
+            and Count(self.reason[b].term, b, self.reason[b].by, self.reason[b].end) in self.counts
+            for t in Term
+            for b in Index
+            if b < self.commit_point[t].index
+        )
+
+    @lemma("counts")
+    def counts_name_entries(self) -> bool:
+        """A count is of an entry of its own term, and has raised the commit point."""
+        return all(
+            self.started(x.term)
+            and x.after < x.by
+            and x.after < self.commit_point[x.term].index
+            and self.has(self.leader_log[x.term], x.by, x.term)
+            for x in self.counts
+        )
+
+    @lemma("counts", uses=("counts_name_entries", "leader_has_its_log", "winner_is_first"))
+    def counts_end_in_the_log(self) -> bool:
+        """The configuration of a count stands in its leader's log, so it never changes."""
+        return all(x.end <= self.leader_log[x.term].last for x in self.counts)
+
+    @lemma("counts")
+    def counts_are_intact(self) -> bool:
+        """Every later leader has a counted entry."""
+        return all(self.spoiler[x.term, x.by] == 0 for x in self.counts)
+
+    @lemma("counts")
+    def counts_are_near(self) -> bool:
+        """The configuration of a count is near every place from the old commit point to the counted entry."""
+        return all(
+            self.near(self.leader_log[x.term], b, self.counted_in(x))
+            for x in self.counts
+            for b in Index
+            if x.after <= b <= x.by
+        )
+
+    @lemma("counts")
+    def counts_have_quorums(self) -> bool:
+        """A quorum has acknowledged a counted entry. If the leader is a part of it, it cannot lose the entry."""
+        return all(
+            self.decides(
+                Set(
+                    {
+                        v
+                        for v in Node
+                        if x.by <= self.acked[v, x.term]
+                        and (
+                            self.role[v] != Role.LEADER
+                            or self.current_term[v] != x.term
+                            or x.by <= self.counted[v]
+                        )
+                    }
+                ),
+                self.counted_in(x),
+            )
+            for x in self.counts
+        )
+
+    # --- A winner has what is committed
+
+    @lemma("winners")
+    def winner_meets_near_counts(self) -> bool:
+        """A winner has an entry that was counted in a configuration which meets its own."""
+        return all(
+            self.has(self.log[n], x.by, x.term)
+            for n in Node
+            if self.wins(n)
+            for x in self.counts
+            if x.term < self.current_term[n]
+            and self.meet(self.latest_configuration(n), self.counted_in(x))
+        )
+
+    @lemma("winners")
+    def counts_are_near_committed(self) -> bool:
+        """The configuration of a count is near the committed entries that it covers."""
+        return all(
+            self.near(self.committed, b, self.counted_in(x))
+            for x in self.counts
+            for b in Index
+            if x.after <= b <= x.by and b <= self.commit_point[x.term].index
+        )
+
+    @lemma("winners")
+    def counted_entries_lie_beyond(self) -> bool:
+        """A log with a counted entry shares what was committed by it."""
+        return all(
+            k <= self.shared[w]
+            for x in self.counts
+            for n in Node
+            if self.has(self.log[n], x.by, x.term)
+            for w in Term
+            if self.last_term(n) == w
+            for k in self.log[n].indices()
+            if k <= x.by and k <= self.commit_point[x.term].index
+        )
+
+    @lemma("winners")
+    def winner_is_not_at_a_count(self) -> bool:
+        """What a winner shares does not end where an earlier leader committed more."""
+        return all(
+            x.after != min(self.shared[w], self.log[n].last)
+            for n in Node
+            if self.wins(n)
+            for w in Term
+            if self.last_term(n) == w
+            for x in self.counts
+            if x.term < self.current_term[n]
+        )
+
+    @lemma("winners")
+    def winner_shares_commit_points(self) -> bool:
+        """What a winner shares reaches the commit points of all earlier terms."""
+        return all(
+            self.commit_point[t].index <= min(self.shared[w], self.log[n].last)
+            and self.has_reason(min(self.shared[w], self.log[n].last))
+            for n in Node
+            if self.wins(n)
+            for w in Term
+            if self.last_term(n) == w
+            for t in Term
+            if t < self.current_term[n]
+        )
+
+    @lemma("winners")
+    def winner_has_earlier_commits(self) -> bool:
+        """A winner has every entry up to the commit points of earlier terms."""
+        return all(
+            self.agrees(self.committed, self.log[n], self.commit_point[t].index)
+            and self.last_term(n) < self.current_term[n]
+            for n in Node
+            if self.wins(n)
+            for t in Term
+            if t < self.current_term[n]
+        )
+
+    @lemma("winners")
+    def winner_is_near(self) -> bool:
+        """A winner's configuration is near the commit points since its last entry."""
+        return all(
+            self.entry_is_near(
+                self.committed, self.commit_point[t].index, self.log[n], self.log[n].last
+            )
+            for n in Node
+            if self.wins(n)
+            for t in Term
+            if self.last_term(n) <= t < self.current_term[n]
+        )
+
+    @lemma("winners")
+    def elections_follow_commits(self) -> bool:
+        """A leader won with all that earlier leaders have committed."""
+        return all(
+            self.commit_point[t].index <= self.began[u]
+            for u in Term
+            if self.started(u)
+            for t in Term
+            if t < u
+        )
+
+    @lemma("winners")
+    def elections_were_near(self) -> bool:
+        """A leader won in a configuration near the commit points since its last entry."""
+        return all(
+            self.near(self.committed, self.commit_point[t].index, self.elected_in[u])
+            for u in Term
+            if self.started(u)
+            for t in Term
+            if t < u and self.began_by(u, t)
+        )
+
+    @lemma("winners")
+    def rivals_meet(self) -> bool:
+        """The configurations of two winners of one term would meet."""
+        return all(
+            self.meet(self.latest_configuration(n), self.elected_in[u]) and self.point_is_older(t)
+            for n in Node
+            if self.wins(n)
+            for u in Term
+            if u == self.current_term[n] and self.started(u)
+            for t in Term
+            if t < u and self.last_term(n) <= t and self.began_by(u, t)
+        )
+
+    @lemma("winners")
+    def winner_is_first(self) -> bool:
+        """The term of a winner has had no leader yet.
+
+        With changes of members, Election Safety rests on Leader Completeness.
+        """
+        return all(not self.started(self.current_term[n]) for n in Node if self.wins(n))
+
+    @lemma("winners")
+    def idle_terms_inherit_their_point(self) -> bool:
+        """A term without a leader has the commit point of an earlier one."""
+        return all(
+            s < t and self.commit_point[t].index <= self.commit_point[s].index
+            for t in Term
+            if self.commit_point[t].index > 0 and not self.started(t)
+            for s in Term
+            if s == self.commit_point[t].term
+        )
+
+    @lemma("winners")
+    def winner_has_committed(self) -> bool:
+        """A winner has everything up to the commit point of its term."""
+        return all(
+            i <= self.log[n].last
+            and self.log[n][i] == self.committed[i]
+            and self.commit_point[self.current_term[n]].term < self.current_term[n]
+            for n in Node
+            if self.wins(n)
+            for i in self.committed.indices()
+            if i <= self.commit_point[self.current_term[n]].index
+        )
+
+    @lemma("commitment")
+    def winner_extends_the_log(self) -> bool:
+        """A winner has all that the log of its term has so far."""
+        return all(
+            self.agrees(self.leader_log[t], self.log[n], self.leader_log[t].last)
+            for n in Node
+            if self.wins(n)
+            for t in Term
+            if t == self.current_term[n]
+        )
+
+    @lemma("winners")
+    def winner_meets_open_counts(self) -> bool:
+        """A winner without later entries meets a count that reaches beyond the commit point."""
+        return all(
+            self.meet(self.latest_configuration(n), self.counted_in(x))
+            and self.point_is_older(x.term)
+            for n in Node
+            if self.wins(n)
+            for x in self.counts
+            if self.last_term(n) <= x.term
+            and x.term < self.current_term[n]
+            and self.commit_point[x.term].index <= x.by
+        )
+
+    @lemma("winners")
+    def winner_has_counted(self) -> bool:
+        """A winner has every entry that an earlier leader has counted."""
+        return all(
+            self.has(self.log[n], x.by, x.term)
+            for n in Node
+            if self.wins(n) and self.last_term(n) < self.current_term[n]
+            for x in self.counts
+            if x.term < self.current_term[n]
+        )
+
+    # --- A leader commits only what later leaders have
+
+    @lemma("commitment")
+    def leader_is_near(self) -> bool:
+        """A leader's configuration is near its commit point."""
+        return all(
+            self.entry_is_near(
+                self.committed, self.commit_point[t].index, self.log[n], self.log[n].last
+            )
+            for n in Node
+            if self.role[n] == Role.LEADER
+            for t in Term
+            if t == self.current_term[n]
+        )
+
+    @lemma("commitment")
+    def spoilers_have_old_logs(self) -> bool:
+        """The spoiler of an entry won without an entry of a later term."""
+        return all(
+            self.began_by(u, t)
+            for t in Term
+            for i in Index
+            for u in Term
+            if u > 0 and self.spoiler[t, i] == u
+        )
+
+    @lemma(
+        "commitment",
+        uses=(
+            "leader_is_near",
+            "elections_were_near",
+            "neighbours_meet",
+            "terms_begin",
+            "committed_terms_reached",
+        ),
+    )
+    def leader_meets_successors(self) -> bool:
+        """A leader's configuration meets that of each later election without later entries."""
+        return all(
+            self.meet(self.latest_configuration(n), self.elected_in[u]) and self.point_is_older(t)
+            for n in Node
+            if self.role[n] == Role.LEADER
+            for t in Term
+            if t == self.current_term[n]
+            for u in Term
+            if t < u and self.started(u) and self.began_by(u, t)
+        )
+
+    @lemma("commitment")
+    def leader_meets_spoilers(self) -> bool:
+        """A leader's configuration meets the one in which a spoiler of its entries won."""
+        return all(
+            self.meet(self.latest_configuration(n), self.elected_in[u])
+            for n in Node
+            if self.role[n] == Role.LEADER
+            for t in Term
+            if t == self.current_term[n]
+            for i in Index
+            for u in Term
+            if u > 0 and self.spoiler[t, i] == u
+        )
+
+    @lemma("commitment")
+    def counted_entries_are_intact(self) -> bool:
+        """An entry that a leader may count has no spoiler. The `<=` makes the prover give the spoiler a name."""
+        return all(
+            self.spoiler[t, i] == 0 and self.spoiler[t, i] <= t
+            for n in Node
+            for i in self.log[n].indices()
+            if self.may_count(n, i)
+            for t in Term
+            if t == self.current_term[n]
+        )
+
+    @lemma("commitment")
+    def counted_entries_are_agreed(self) -> bool:
+        """Later leaders have the same log up to an entry that a leader may count."""
+        return all(
+            self.agrees(self.log[n], self.leader_log[u], i)
+            for n in Node
+            for i in self.log[n].indices()
+            if self.may_count(n, i)
+            for u in Term
+            if self.current_term[n] <= u and self.started(u)
+        )
+
+    @lemma("commitment")
+    def counted_entries_match_committed(self) -> bool:
+        """No committed entry conflicts with a log up to an entry that its leader may count."""
+        return all(
+            self.log[n][k] == self.committed[k]
+            for n in Node
+            for i in self.log[n].indices()
+            if self.may_count(n, i)
+            for k in self.committed.indices()
+            for t in Term
+            if k <= i and self.commit_terms[k] == t
+        )

@@ -1,0 +1,30 @@
+"""The margin for clock drift: why real timers end in the order that `spec/reads.py` requires."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import z3
+
+
+def lease_ends_first(wait: Callable[[z3.ArithRef, z3.ArithRef], z3.ArithRef]) -> z3.BoolRef:
+    """The claim that a lease has ended when a later leader has waited `wait(lease, drift)`.
+
+    The author of an entry times the lease from when it `made` the entry. The later leader times
+    its wait from when it had `seen` the entry. Each reads only its own clock.
+    """
+    made, seen, now, lease, drift = z3.Reals("made seen now lease drift")
+    on_old_clock, on_new_clock = z3.Reals("on_old_clock on_new_clock")
+    given = [
+        z3.And(lease > 0, drift >= 0, drift < 1),
+        z3.And(made <= seen, seen <= now),
+        on_old_clock >= (1 - drift) * (now - made),
+        on_new_clock <= (1 + drift) * (now - seen),
+        on_new_clock >= wait(lease, drift),
+    ]
+    return z3.Implies(z3.And(given), on_old_clock >= lease)
+
+
+def margin_covers_drift() -> z3.BoolRef:
+    """A wait of lease * (1 + drift) / (1 - drift) is long enough."""
+    return lease_ends_first(lambda lease, drift: lease * (1 + drift) / (1 - drift))

@@ -1,0 +1,190 @@
+"""History variables for the proof of DeployedRaft, and the definitions that its lemmas use."""
+
+from __future__ import annotations
+
+from proofs.raft import RaftProof
+from spec.deployed_raft import DeployedRaft
+from spec.language import History, Map, Option, Seq, Set, action, record
+from spec.members import Configuration, all_nodes
+from spec.raft import Node, RequestVote, Role
+from spec.replicated_log import Entry, Index, Term, Value
+
+
+@record
+class Count:
+    """The leader of `term` raised its commit point from `after`, because a quorum had entry `by`.
+
+    Its log then ended at `end`, and the configuration there said what a quorum was.
+    """
+
+    term: Term
+    after: Index
+    by: Index
+    end: Index
+
+
+class DeployedHistory(RaftProof, DeployedRaft):
+    """DeployedRaft with the history and the lemmas of Raft, and more history."""
+
+    # `vote_in_silence`, `share_snapshot` and changing quorums make these false.
+    dropped_lemmas = (
+        "remembered_vote_was_cast",
+        "append_entries_come_from_leaders",
+        "winner_has_choosable",
+    )
+
+    electors: History[Map[Term, Set[Node]]]
+    """The votes with which a term was won."""
+    elected_in: History[Map[Term, Configuration]]
+    """The winner's configuration at its election."""
+    began: History[Map[Term, Index]]
+    """The length of the winner's log at its election."""
+    spoiler: History[Map[tuple[Term, Index], Term]]
+    """The least later term whose leader lacks the entry of this term at this index, or 0."""
+    shared: History[Map[Term, Index]]
+    """Up to where the log of a term's leader equals the committed log."""
+    chosen: History[Map[tuple[Term, Index], Option[Configuration]]]
+    """The change that a term's leader appended while nothing after this index was committed."""
+    counts: History[Set[Count]]
+    """Why commit points rose."""
+    reason: History[Map[Index, Count]]
+    """The count of the least term that committed the entry after an index."""
+
+    def init(self) -> None:
+        """Nothing has happened."""
+        super().init()
+        self.electors = Map({t: Set() for t in Term})
+        self.elected_in = Map({t: all_nodes() for t in Term})
+        self.began = Map({t: Index(0) for t in Term})
+        self.spoiler = Map({(t, i): Term(0) for t in Term for i in Index})
+        self.shared = Map({t: Index(0) for t in Term})
+        self.chosen = Map({(t, i): None for t in Term for i in Index})
+        self.counts = Set()
+        self.reason = Map({i: Count(Term(0), Index(0), Index(0), Index(0)) for i in Index})
+
+    @action
+    def handle_request_vote(self, n: Node, m: RequestVote) -> None:
+        """Only a granted request is a vote, whatever `voted_for` says."""
+        earlier = self.votes
+        super().handle_request_vote(n, m)
+        if not self.grants_vote(n, m):
+            self.votes = earlier
+
+    @action
+    def become_leader(self, n: Node) -> None:
+        """Note the election, and the entries that the winner lacks."""
+        voters = self.votes_granted[n]
+        super().become_leader(n)
+        u = self.current_term[n]
+        self.electors[u] = voters
+        self.elected_in[u] = self.latest_configuration(n)
+        self.began[u] = self.log[n].last
+        self.shared[u] = min(self.shared[self.last_term(n)], self.log[n].last)
+        self.spoiler = Map(
+            {
+                (t, i): u
+                if t < u and i > 0 and self.intact(t, i, u) and not self.has(self.log[n], i, t)
+                else self.spoiler[t, i]
+                for t in Term
+                for i in Index
+            }
+        )
+
+    @action
+    def change_members(self, n: Node, v: Value, voters: Set[Node], joint: bool) -> None:
+        """The log of the term grows, and its leader has chosen a change."""
+        end = self.log[n].last
+        super().change_members(n, v, voters, joint)
+        u = self.current_term[n]
+        self.leader_log[u] = self.log[n]
+        self.acked[n, u] = self.log[n].last
+        choice = self.configuration[u, self.log[n].last]
+        before = self.configuration_at(n, end)
+        for i in Index:
+            if choice != before and self.commit_index[n] <= i <= end and self.chosen[u, i] is None:
+                self.chosen[u, i] = choice
+
+    @action
+    def advance_commit(self, n: Node, i: Index) -> None:
+        """Note the count, and the logs that have the new committed entry."""
+        point = self.commit_point[self.current_term[n]].index
+        length = self.committed.last
+        super().advance_commit(n, i)
+        if point < self.commit_index[n]:
+            self.counts |= {Count(self.current_term[n], point, i, self.log[n].last)}
+            self.reason[point] = Count(self.current_term[n], point, i, self.log[n].last)
+        if length < self.commit_index[n]:
+            author = self.log[n][self.commit_index[n]].term
+            self.shared = Map(
+                {
+                    w: self.commit_index[n]
+                    if self.has(self.leader_log[w], self.commit_index[n], author)
+                    else self.shared[w]
+                    for w in Term
+                }
+            )
+
+    @action
+    def lose_unwritten(self, n: Node, last: Index) -> None:
+        """The leader has acknowledged only what it has written."""
+        super().lose_unwritten(n, last)
+        self.acked[n, self.current_term[n]] = last
+
+    @action
+    def acknowledge_committed(self, n: Node) -> None:
+        """The node acknowledges the log of its term up to its commit index."""
+        super().acknowledge_committed(n)
+        self.pass_on(n, self.commit_index[n])
+        self.acked[n, self.current_term[n]] = max(
+            self.acked[n, self.current_term[n]], self.commit_index[n]
+        )
+
+    def pass_on(self, n: Node, last: Index) -> None:
+        """Begin the log of a term without a leader. Whoever wins it will have these committed entries."""
+        if not self.started(self.current_term[n]):
+            self.leader_log[self.current_term[n]] = self.leader_log[self.current_term[n]].extend(
+                self.log[n].window(Index(0), last)
+            )
+
+    # --- Definitions
+
+    def intact(self, t: Term, i: Index, u: Term) -> bool:
+        """Whether all leaders after term t, up to term u, have an entry of term t at index i."""
+        return self.spoiler[t, i] == 0 or u < self.spoiler[t, i]
+
+    def wins(self, n: Node) -> bool:
+        """Whether node n is a candidate with enough votes."""
+        return self.role[n] == Role.CANDIDATE and self.has_quorum(n, self.votes_granted[n])
+
+    def may_count(self, n: Node, i: Index) -> bool:
+        """Whether node n leads, and knows its own entry i to be on a quorum."""
+        return (
+            self.role[n] == Role.LEADER
+            and self.log[n][i].term == self.current_term[n]
+            and self.decides(
+                Set({p for p in Node if p == n or i <= self.match_index[n, p]}),
+                self.latest_configuration(n),
+            )
+        )
+
+    def began_by(self, u: Term, t: Term) -> bool:
+        """Whether the winner of term u had no entry later than term t."""
+        return self.began[u] == 0 or self.leader_log[u][self.began[u]].term <= t
+
+    def counted_in(self, x: Count) -> Configuration:
+        """The configuration of a count."""
+        return self.configuration_from(x.term, x.end)
+
+    def term_in(self, log: Seq[Index, Entry], i: Index) -> Term:
+        """The term of an entry, 0 before the first."""
+        return Term(0) if i == 0 else log[i].term
+
+    def configuration_in(self, log: Seq[Index, Entry], i: Index) -> Configuration:
+        """The latest configuration in a log up to an index."""
+        return self.configuration_from(self.term_in(log, i), i)
+
+    def point_is_older(self, t: Term) -> bool:
+        """Always true. In a goal, it makes the prover give a name to the term of the entry at a commit point."""
+        return (
+            self.commit_point[t].index == 0 or self.committed[self.commit_point[t].index].term <= t
+        )

@@ -1,0 +1,368 @@
+"""Why logs keep their entries, with snapshots, lost writes and changing quorums.
+
+An entry is *intact* up to a term if every leader since its author has had it. Lemmas that replace
+one of Raft keep its name: read "intact" for "choosable". No lemma here speaks of quorums.
+"""
+
+from __future__ import annotations
+
+from proofs.deployed.history import DeployedHistory
+from proofs.raft_history import Vote
+from spec.language import lemma
+from spec.raft import Node, Role
+from spec.replicated_log import Index, Term
+
+
+class DeployedLogs(DeployedHistory):
+    """Lemmas about terms, logs and intact entries."""
+
+    # --- Elections
+
+    @lemma("terms and votes", uses=("candidates_have_a_term",))
+    def leaders_have_a_term(self) -> bool:
+        """Nobody leads term 0."""
+        return all(x.term > 0 for x in self.leaders)
+
+    @lemma("terms and votes")
+    def candidates_have_a_term(self) -> bool:
+        """A candidate's term is not 0, and is later than the terms of its entries."""
+        return all(
+            self.current_term[n] > 0
+            and all(self.log[n][i].term < self.current_term[n] for i in self.log[n].indices())
+            for n in Node
+            if self.role[n] == Role.CANDIDATE
+        )
+
+    @lemma("terms and votes")
+    def leaders_were_elected(self) -> bool:
+        """The electors of a term have voted for its leader."""
+        return all(
+            Vote(x.term, v, x.node) in self.votes
+            for x in self.leaders
+            for v in self.electors[x.term]
+        )
+
+    @lemma("terms and votes")
+    def terms_begin(self) -> bool:
+        """A leader's own entries are those after the log with which it won."""
+        return all(
+            self.began[u] <= self.leader_log[u].last
+            and all(
+                self.leader_log[u][i].term < u
+                if i <= self.began[u]
+                else self.leader_log[u][i].term == u
+                for i in self.leader_log[u].indices()
+            )
+            for u in Term
+            if self.started(u)
+        )
+
+    @lemma("acknowledgements")
+    def only_followers_acknowledge(self) -> bool:
+        """A node that has reported success in a term never leads that term.
+
+        So no reply promises what `lose_unwritten` loses.
+        """
+        return all(
+            m.term < self.current_term[m.follower]
+            or (m.term == self.current_term[m.follower] and self.role[m.follower] == Role.FOLLOWER)
+            for m in self.append_replies
+            if m.success
+        )
+
+    # --- Snapshots, and terms without a leader
+
+    @lemma("commitment")
+    def snapshots_know_commit_points(self) -> bool:
+        """A snapshot holds only what was committed in the node's term or before."""
+        return all(
+            self.snapshot_index[n] <= self.commit_point[self.current_term[n]].index for n in Node
+        )
+
+    @lemma("commitment")
+    def append_entries_keep_committed(self) -> bool:
+        """No AppendEntries that a node accepts conflicts with its log up to its commit index or its snapshot."""
+        return all(
+            m.entries[i].term == self.log[n][i].term
+            for m in self.append_requests
+            for n in Node
+            if self.current_term[n] <= m.term
+            for i in m.entries.indices()
+            if i <= self.commit_index[n] or i <= self.snapshot_index[n]
+        )
+
+    @lemma("commitment")
+    def known_entries_are_in_term_logs(self) -> bool:
+        """A node's committed entries are in the logs of its term and of later terms.
+
+        Only the log of a term without a leader may be shorter.
+        """
+        return all(
+            self.leader_log[t][i] == self.log[n][i]
+            if i <= self.leader_log[t].last
+            else not self.started(t)
+            for n in Node
+            for t in Term
+            if self.current_term[n] <= t
+            for i in self.log[n].indices()
+            if i <= self.commit_index[n] or i <= self.snapshot_index[n]
+        )
+
+    @lemma("log shape")
+    def no_leader_no_log(self) -> bool:
+        """The log of a term without a leader has only entries that were committed before this term."""
+        return all(
+            i <= self.commit_point[t].index
+            and i <= self.committed.last
+            and self.leader_log[t][i] == self.committed[i]
+            for t in Term
+            if not self.started(t)
+            for i in self.leader_log[t].indices()
+        )
+
+    @lemma("log shape")
+    def own_entries_have_a_leader(self) -> bool:
+        """A term with an entry has had a leader."""
+        return all(
+            self.started(t)
+            for t in Term
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t
+        )
+
+    @lemma("commitment")
+    def term_logs_match_committed(self) -> bool:
+        """Up to its commit point, the log of a term has only committed entries."""
+        return all(
+            i <= self.committed.last and self.leader_log[t][i] == self.committed[i]
+            for t in Term
+            for i in self.leader_log[t].indices()
+            if i <= self.commit_point[t].index
+        )
+
+    # --- Intact entries survive
+
+    @lemma("intact entries")
+    def choosable_stays_in_logs(self) -> bool:
+        """A node keeps an entry that it has acknowledged while the entry is intact up to the node's term."""
+        return all(
+            self.has(self.log[n], i, t)
+            for t in Term
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t
+            for n in Node
+            if i <= self.acked[n, t]
+            for u in Term
+            if self.current_term[n] <= u and self.intact(t, i, u)
+        )
+
+    @lemma("intact entries")
+    def choosable_is_in_candidates(self) -> bool:
+        """A candidate has the intact entries that its voters have acknowledged."""
+        return all(
+            self.has(self.log[x.candidate], i, t)
+            for x in self.votes
+            if self.role[x.candidate] == Role.CANDIDATE and x.term == self.current_term[x.candidate]
+            for t in Term
+            if t < x.term
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t
+            and i <= self.acked[x.voter, t]
+            and self.intact(t, i, x.term)
+        )
+
+    @lemma("intact entries")
+    def choosable_is_in_later_leaders(self) -> bool:
+        """The leaders before an entry's spoiler have the entry."""
+        return all(
+            self.has(self.leader_log[u], i, t)
+            for t in Term
+            for u in Term
+            if t < u and self.started(u)
+            for i in Index
+            if i > 0 and self.intact(t, i, u)
+        )
+
+    @lemma("intact entries")
+    def spoilers_lack(self) -> bool:
+        """The spoiler is a later leader without the entry."""
+        return all(
+            t < u and i > 0 and self.started(u) and not self.has(self.leader_log[u], i, t)
+            for t in Term
+            for i in Index
+            for u in Term
+            if u > 0 and self.spoiler[t, i] == u
+        )
+
+    @lemma("intact entries")
+    def electors_of_spoilers_refuse(self) -> bool:
+        """No elector of the spoiler has acknowledged the entry, and none ever will."""
+        return all(
+            t < self.current_term[v]
+            and (self.acked[v, t] < i or not self.has(self.leader_log[t], i, t))
+            for t in Term
+            for i in Index
+            for u in Term
+            if i > 0 and u > 0 and self.spoiler[t, i] == u
+            for v in self.electors[u]
+        )
+
+    @lemma("intact entries")
+    def later_leaders_agree(self) -> bool:
+        """Later leaders have the same log up to an intact entry."""
+        return all(
+            self.agrees(self.leader_log[t], self.leader_log[u], i)
+            for t in Term
+            for u in Term
+            if t <= u and self.started(u)
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t and self.intact(t, i, u)
+        )
+
+    @lemma("intact entries")
+    def committed_matches_choosable(self) -> bool:
+        """No committed entry conflicts with the log up to an intact entry."""
+        return all(
+            self.leader_log[t][k] == self.committed[k]
+            for t in Term
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t
+            for u in Term
+            if self.intact(t, i, u)
+            for k in self.committed.indices()
+            if k <= i and k <= self.commit_point[u].index and self.commit_point[u].term <= u
+        )
+
+    @lemma("intact entries")
+    def later_logs_match_choosable(self) -> bool:
+        """No log of a later term conflicts with the log up to an intact entry."""
+        return all(
+            self.leader_log[t][k] == self.leader_log[u][k]
+            for t in Term
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t
+            for u in Term
+            if t <= u and self.intact(t, i, u)
+            for k in self.leader_log[u].indices()
+            if k <= i
+        )
+
+    @lemma("intact entries")
+    def later_logs_match_holders(self) -> bool:
+        """No log of a later term conflicts with a node's log up to an intact entry."""
+        return all(
+            self.log[n][k].term == self.leader_log[u][k].term
+            for t in Term
+            for n in Node
+            for i in self.log[n].indices()
+            if self.log[n][i].term == t
+            for u in Term
+            if t <= u and self.intact(t, i, u)
+            for k in self.leader_log[u].indices()
+            if k <= i
+        )
+
+    @lemma("intact entries")
+    def later_entries_imply_choosable(self) -> bool:
+        """A log with an entry at least as recent as an intact one has the intact one."""
+        return all(
+            self.has(self.log[n], i, t)
+            for t in Term
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t
+            for n in Node
+            for j in self.log[n].indices()
+            for u in Term
+            if self.log[n][j].term == u and (t < u or (t == u and i <= j)) and self.intact(t, i, u)
+        )
+
+    @lemma("intact entries")
+    def append_entries_keep_choosable(self) -> bool:
+        """No AppendEntries conflicts with a log up to an intact entry."""
+        return all(
+            m.entries[k].term == self.log[n][k].term
+            for m in self.append_requests
+            for t in Term
+            if t <= m.term
+            for n in Node
+            for i in self.log[n].indices()
+            if self.log[n][i].term == t and self.intact(t, i, m.term)
+            for k in m.entries.indices()
+            if k <= i
+        )
+
+    @lemma("intact entries")
+    def grants_keep_choosable(self) -> bool:
+        """A candidate whose log is up to date has the voter's intact entries."""
+        return all(
+            self.has(self.log[m.candidate], i, t)
+            for m in self.vote_requests
+            if self.role[m.candidate] == Role.CANDIDATE and m.term == self.current_term[m.candidate]
+            for t in Term
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t and self.intact(t, i, m.term)
+            for n in Node
+            if self.has(self.log[n], i, t) and self.up_to_date(n, m)
+        )
+
+    # --- What a log shares with the committed log
+
+    @lemma("shared entries")
+    def shared_is_committed(self) -> bool:
+        """Up to `shared`, a leader's log equals the committed log."""
+        return all(
+            self.shared[w] <= self.leader_log[w].last
+            and self.agrees(self.leader_log[w], self.committed, self.shared[w])
+            for w in Term
+            if self.started(w)
+        )
+
+    @lemma("shared entries")
+    def shared_is_greatest(self) -> bool:
+        """After `shared`, a leader's log has no committed entry."""
+        return all(
+            i <= self.shared[w]
+            for w in Term
+            if self.started(w)
+            for i in self.committed.indices()
+            for t in Term
+            if self.committed[i].term == t and self.has(self.leader_log[w], i, t)
+        )
+
+    @lemma("shared entries")
+    def committed_entries_exist(self) -> bool:
+        """A committed entry is in the log of its author."""
+        return all(
+            self.has(self.leader_log[t], i, t)
+            for i in self.committed.indices()
+            for t in Term
+            if self.committed[i].term == t
+        )
+
+    @lemma("shared entries")
+    def commit_points_are_shared(self) -> bool:
+        """A leader shares everything up to its commit point."""
+        return all(self.commit_point[w].index <= self.shared[w] for w in Term if self.started(w))
+
+    @lemma("shared entries")
+    def committed_terms_reached(self) -> bool:
+        """An entry is not committed before its term."""
+        return all(
+            self.committed[i].term <= t and self.commit_point[t].term <= t
+            for t in Term
+            for i in self.committed.indices()
+            if i <= self.commit_point[t].index
+        )
+
+    @lemma("shared entries")
+    def logs_share(self) -> bool:
+        """A node's log shares as much as the log of its last entry's author."""
+        return all(
+            i <= self.committed.last and self.log[n][i] == self.committed[i]
+            if i <= self.shared[w]
+            else not self.has(self.committed, i, self.log[n][i].term)
+            for n in Node
+            for w in Term
+            if self.last_term(n) == w
+            for i in self.log[n].indices()
+        )

@@ -1,0 +1,134 @@
+"""Switches: parts of a spec that a scope turns on, as in `Scope(node=3, leases=1)`.
+
+The IR of a class has all parts, and a proof covers every setting. A protocol at a scope gets an IR
+in which each switch has its value. Actions, properties and variables that are switched off are not
+in it. So a part that is off costs a search nothing, and does not show in states or files.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import fields, replace
+from typing import Any, TypeGuard
+
+from spec.language import ir
+from spec.language.types import BOOL
+
+_WITH_PARTS = (
+    ir.Expr,
+    ir.Statement,
+    ir.Binder,
+    ir.Domain,
+    ir.Helper,
+    ir.Procedure,
+    ir.Action,
+    ir.Property,
+    ir.Refinement,
+)
+
+
+def is_switch(node: object) -> TypeGuard[ir.Constant]:
+    """Whether a node of the IR reads a switch."""
+    return isinstance(node, ir.Constant) and node.type == BOOL
+
+
+def with_switches(protocol: ir.ProtocolIR, on: Collection[str]) -> ir.ProtocolIR:
+    """The IR in which these switches are on, and all others off."""
+    setter = _Setter(on)
+    found = replace(
+        protocol,
+        init=setter.visit(protocol.init),
+        actions=tuple(a for a in setter.visit(protocol.actions) if not setter.forbids(a)),
+        properties=tuple(p for p in setter.visit(protocol.properties) if not setter.empties(p)),
+        refinements=setter.visit(protocol.refinements),
+    )
+    unused = _variables_in(protocol) - _variables_in(found)
+    # `init` loses only its plain assignments. A variable that it sets in another way stays.
+    unused -= {
+        name for s in found.init.body if not isinstance(s, ir.Store) for name in ir.written(s)
+    }
+    init = replace(found.init, body=tuple(s for s in found.init.body if not ir.written(s) & unused))
+    variables = tuple(v for v in found.variables if v.name not in unused)
+    return replace(found, init=init, variables=variables)
+
+
+def _variables_in(protocol: ir.ProtocolIR) -> set[str]:
+    """The variables that actions, properties and mappings read or write."""
+    mapped = (value for mapping in protocol.refinements for _, value in mapping.assignments)
+    nodes = ir.walk_all((*protocol.actions, *protocol.properties, *mapped))
+    return {n.variable for n in nodes if isinstance(n, ir.Read | ir.Store | ir.Insert | ir.Remove)}
+
+
+class _Setter:
+    """Puts values in the place of switches, and removes what CPython then never evaluates."""
+
+    def __init__(self, on: Collection[str]) -> None:
+        self.on = on
+        self.true, self.false = (ir.Const(type=BOOL, value=value) for value in (True, False))
+        """Only these two objects are folded. A `True` that the spec has written stays."""
+        self._visited: dict[int, Any] = {}
+
+    def forbids(self, action: ir.Action) -> bool:
+        """Whether a switch makes the first guard of an action false."""
+        for statement in action.body:
+            if isinstance(statement, ir.Require):
+                return statement.condition is self.false and not statement.rule
+            if not isinstance(statement, ir.Let):
+                break
+        return False
+
+    def empties(self, prop: ir.Property) -> bool:
+        """Whether a switch leaves nothing to check of a property."""
+        if prop.kind == "witness":
+            return prop.body is self.false
+        return prop.body is self.true and prop.kind in ("invariant", "action_property")
+
+    def visit(self, node: Any) -> Any:
+        """A part of the IR with the switches set. It is the same object if it has no switch."""
+        if isinstance(node, tuple):
+            items = tuple(kept for item in node for kept in self._remains(self.visit(item)))
+            return node if list(map(id, items)) == list(map(id, node)) else items
+        if not isinstance(node, _WITH_PARTS):
+            return node
+        if id(node) not in self._visited:
+            self._visited[id(node)] = self._folded(self._with_visited_parts(node))
+        return self._visited[id(node)]
+
+    def _with_visited_parts(self, node: Any) -> Any:
+        parts = {field.name: self.visit(getattr(node, field.name)) for field in fields(node)}
+        changed = {name: part for name, part in parts.items() if part is not getattr(node, name)}
+        return replace(node, **changed) if changed else node
+
+    def _remains(self, item: object) -> Iterator[object]:
+        """What stands in the place of a statement."""
+        if isinstance(item, ir.If) and self._is_set(item.condition):
+            yield from item.then if item.condition is self.true else item.otherwise
+        elif not (isinstance(item, ir.Require) and item.condition is self.true):
+            yield item
+
+    def _is_set(self, expr: ir.Expr) -> bool:
+        return expr is self.true or expr is self.false
+
+    def _folded(self, node: object) -> object:
+        match node:
+            case ir.Constant(name=name) if is_switch(node):
+                return self.true if name in self.on else self.false
+            case ir.Not(operand=operand) if self._is_set(operand):
+                return self.false if operand is self.true else self.true
+            case ir.Conditional(condition=condition) if self._is_set(condition):
+                return node.then if condition is self.true else node.otherwise
+            case ir.Junction(operands=operands) if any(map(self._is_set, operands)):
+                return self._junction(node)
+        return node
+
+    def _junction(self, node: ir.Junction) -> ir.Expr:
+        neutral = self.true if node.operator == "and" else self.false
+        kept = []
+        for operand in node.operands:
+            if operand is not neutral:
+                kept.append(operand)
+                if self._is_set(operand):
+                    break
+        if len(kept) > 1:
+            return replace(node, operands=tuple(kept))
+        return kept[0] if kept else neutral

@@ -1,0 +1,102 @@
+"""The proofs of DeployedRaft and AnyRaft: they are about the specs themselves, and need their rules."""
+
+from functools import partial
+from types import FunctionType
+
+import pytest
+import z3
+
+from model_check.prove.arithmetic import arithmetic_of
+from model_check.prove.ledger import read_ledger
+from model_check.prove.obligations import Obligation, obligations_of, untouched
+from model_check.prove.proof import prove
+from model_check.prove.prover import Limits, Prover
+from proofs import find_proof
+from proofs.any_raft import AnyRaftProof
+from proofs.deployed.drift import lease_ends_first
+from proofs.deployed_raft import DeployedRaftProof
+from spec.any_raft import AnyRaft
+from spec.deployed_raft import DeployedRaft
+from spec.replicated_log import Index
+from tests.spec.deployed_play import A, B, C, D, Play, X
+
+
+@pytest.mark.parametrize(("proof", "spec"), [(DeployedRaftProof, DeployedRaft), (AnyRaftProof, AnyRaft)])
+def test_a_proof_adds_only_history_and_lemmas(proof, spec):
+    """The parser sees to it that an action of a class that is not a variant only adds history."""
+    added = proof.__mro__[: -len(spec.__mro__)]
+    assert proof.__mro__ == (*added, *spec.__mro__)
+    assert not any(cls.is_variant for cls in added)
+    assert {v.kind for v in proof.ir.variables if v not in spec.ir.variables} == {"history"}
+    steps = {"init", *(a.name for a in spec.ir.actions)}
+    methods = {name for cls in added for name, f in vars(cls).items() if isinstance(f, FunctionType)}
+    assert methods & set(dir(spec)) <= steps
+    assert set(obligations_of(proof)) - untouched(proof) <= read_ledger(proof).keys()
+
+
+def test_the_lemmas_hold_in_a_run_with_changes_and_a_deposed_reader():
+    play = Play(DeployedRaftProof, size=4)
+    play.take("bootstrap", frozenset({A, B, C}))
+    play.elect(A, B)
+    play.change(A, {B, C, D}, joint=True)
+    play.commit(A, B, D)
+    play.change(A, {B, C, D})
+    play.copy(A, B)
+    play.campaign(B, D)
+    assert play.false_invariants() == []
+    play.take("become_leader", B)
+    play.take("expire_lease", A, Index(2))
+    play.take("client_request", B, X)
+    play.commit(B, D)
+    play.change(B, {B, D})
+    play.take("begin_read", A, Index(1))
+    play.take("confirm_read", A, C)
+    assert play.run.peek("read_is_behind", A)
+    assert play.rule_against("answer_read", A) == "a read needs a majority"
+    assert play.false_invariants() == []
+
+
+def false_facts(*without):
+    facts = arithmetic_of(DeployedRaftProof, frozenset(map(DeployedRaft.rule_named, without)))
+    answers = {name: str(z3.Solver().check(refutation())) for name, refutation in facts.items()}
+    assert len(answers) == 4
+    return {name: answer for name, answer in answers.items() if answer != "unsat"}
+
+
+def test_the_arithmetic_needs_both_majorities_and_the_whole_margin():
+    assert false_facts() == {}
+    assert false_facts("a joint configuration needs both") == {"quorums_intersect": "sat"}
+    short = lease_ends_first(lambda lease, drift: lease * (1 + 2 * drift))
+    assert z3.Solver().check(z3.Not(short)) == z3.sat
+
+
+NEEDED_BY = {
+    "one change at a time": ("change_members", "changes_are_near"),
+    "end the joint configuration first": ("change_members", "changes_are_near"),
+    "a simple change concerns one voter": ("change_members", "changes_are_near"),
+    "commit before a change": ("change_members", "changes_are_near"),
+    "leader counts what it has written": ("lose_unwritten", "counts_have_quorums"),
+    "read at the commit index or later": ("begin_read", "stale_reads_are_refused"),
+    "read at an entry of the term": ("begin_read", "stale_reads_are_refused"),
+    "confirm no earlier term": ("confirm_read", "stale_reads_are_refused"),
+    "a read needs a majority": ("answer_read", "no_stale_read"),
+    "a lease needs an entry of the term": ("read_by_lease", "no_stale_read"),
+    "read only within the lease": ("read_by_lease", "no_stale_read"),
+    "wait for old leases": ("advance_commit", "committers_have_waited"),
+}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("rule", NEEDED_BY)
+def test_the_proof_fails_without_a_rule(rule):
+    prover = Prover(DeployedRaftProof, frozenset({DeployedRaft.rule_named(rule)}), Limits())
+    obligation = Obligation(*NEEDED_BY[rule])
+    supports = read_ledger(DeployedRaftProof)[obligation].support
+    paths = zip(prover.encoding.queries(obligation), supports, strict=True)
+    assert any(prover.check(query, support, 5) == z3.sat for query, support in paths)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", ["deployed-raft", "any-raft"])
+def test_the_whole_proof(name):
+    assert prove(partial(find_proof, name)).verdict == "proved"
