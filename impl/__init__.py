@@ -9,6 +9,7 @@ caller brings these. So the same code runs in a server, in a simulation and in a
 Also in this folder:
 
 - `host/`: a node with its disk and its state machine, driven by events.
+- `runtime/`: `Replica`, which runs a host of Raft on real disks and sockets.
 - `simulation/`: simulated clusters with faults and clients.
 - `latency/`: how long writes and reads take there.
 """

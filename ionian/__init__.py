@@ -1,7 +1,7 @@
 """The public names of Ionian, and the command `ionian`.
 
 `from ionian import Protocol, Scope, action, require, check, assert_holds`: a spec or a test of your own needs this one import.
-The modules behind these names may change.
+`from ionian import Replica` replicates an object of yours. The modules behind these names may change.
 
 `__main__.py` starts the command. It is small and imports nothing heavy, so that Ctrl-C and SIGTERM are handled from the first
 moment. Both raise KeyboardInterrupt once. The engines catch it and report what they have found so far. A second Ctrl-C ends the
@@ -23,6 +23,21 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from impl.runtime.errors import CommandFailed as CommandFailed
+    from impl.runtime.errors import DamagedFile as DamagedFile
+    from impl.runtime.errors import DiskError as DiskError
+    from impl.runtime.errors import NotApplied as NotApplied
+    from impl.runtime.errors import OutcomeUnknown as OutcomeUnknown
+    from impl.runtime.errors import Overloaded as Overloaded
+    from impl.runtime.errors import ReplicaError as ReplicaError
+    from impl.runtime.errors import ResultLost as ResultLost
+    from impl.runtime.errors import Stopped as Stopped
+    from impl.runtime.errors import WrongFolder as WrongFolder
+    from impl.runtime.machine.sessions import StateMachine as StateMachine
+    from impl.runtime.network.endpoints import TLS as TLS
+    from impl.runtime.replica.blocking import BlockingReplica as BlockingReplica
+    from impl.runtime.replica.replica import Replica as Replica
+    from impl.runtime.replica.status import Status as Status
     from ionian.report.testing import assert_holds as assert_holds
     from model_check.behaviour.trace import Trace as Trace
     from model_check.explore.check import Result as Result
@@ -45,6 +60,25 @@ _PLACES = {
 }
 """The modules that define public names. All other names come from `spec.language`."""
 
+_RUNTIME = {
+    "CommandFailed": "impl.runtime.errors",
+    "DamagedFile": "impl.runtime.errors",
+    "DiskError": "impl.runtime.errors",
+    "NotApplied": "impl.runtime.errors",
+    "OutcomeUnknown": "impl.runtime.errors",
+    "Overloaded": "impl.runtime.errors",
+    "ReplicaError": "impl.runtime.errors",
+    "ResultLost": "impl.runtime.errors",
+    "Stopped": "impl.runtime.errors",
+    "WrongFolder": "impl.runtime.errors",
+    "StateMachine": "impl.runtime.machine.sessions",
+    "TLS": "impl.runtime.network.endpoints",
+    "BlockingReplica": "impl.runtime.replica.blocking",
+    "Replica": "impl.runtime.replica.replica",
+    "Status": "impl.runtime.replica.status",
+}
+"""The names for replicas. They need no package but `impl`, and a spec's `import *` leaves them out."""
+
 
 def __getattr__(name: str) -> Any:
     """Import a public name when it is first used."""
@@ -54,18 +88,23 @@ def __getattr__(name: str) -> Any:
         return importlib.import_module("model_check").__version__
     if name.startswith("__") and name != "__all__":
         raise AttributeError(name)
+    if name in _RUNTIME:
+        check_packages(only="impl")
+        return getattr(importlib.import_module(_RUNTIME[name]), name)
     check_packages()
     names = [*_PLACES, *importlib.import_module("spec.language").__all__]
     if name == "__all__":
         return names
     if name not in names:
-        raise AttributeError(f"ionian has no `{name}`; it has {', '.join(sorted(names))}")
+        raise AttributeError(f"ionian has no `{name}`; it has {', '.join(sorted([*names, *_RUNTIME]))}")
     return getattr(importlib.import_module(_PLACES.get(name, "spec.language")), name)
 
 
-def check_packages() -> None:
+def check_packages(only: str | None = None) -> None:
     """Raise ImportError if a package of the user hides one of Ionian's packages with the same name."""
     for package, part in (("spec", "language"), ("impl", "raft"), ("proofs", "raft.py"), ("conformance", "raft"), ("model_check", "explore")):
+        if only not in (None, package):
+            continue
         found = importlib.util.find_spec(package)
         where = [] if found is None else list(found.submodule_search_locations or [str(found.origin)])
         if not any((Path(folder) / part).exists() for folder in where):

@@ -1,0 +1,13 @@
+"""The runtime: replicates a Python object on real disks and sockets. Users import from `ionian`.
+
+It holds no rule of Raft. It turns timers, frames and finished writes into events of the `RaftHost`
+that `ionian refine impl` checks. Each line below imports only from later lines.
+
+- `testing/`: a user's object in the simulator, and real processes under faults.
+- `replica/`: `Replica`, its blocking twin, and the loop that drives the host.
+- `disk/`: the folder. `network/`: the connections. `machine/`: the user's object.
+- `roster.py`: who belongs to the cluster. `tasks.py`: background work. `errors.py`.
+
+Folders, backups and frames outlive a release. Each begins with its version, and
+`tests/impl/runtime/test_formats.py` holds samples that every release must read.
+"""

@@ -1,0 +1,17 @@
+"""A replica's folder: one file `raft-log`, and the file `snapshot-INDEX-TOKEN` that it names.
+
+The rules:
+
+1. One Ready is one record, one write and one sync. So only the last record can be torn.
+2. A new file is written under another name, synced, and renamed; then the folder is synced.
+3. The log names a snapshot only when its file is durable. An old snapshot is deleted only when the
+   durable log names a later one.
+4. After a failed or short write, or a failed sync, nothing is written or synced again.
+5. A start changes nothing until it has read and checked everything.
+
+The commit index is not stored, so it cannot be ahead of the log. Compaction writes a new log in
+place of the old one: there are no segments, of which one could go missing unnoticed.
+
+- `files.py`: all calls to the operating system. `records.py`: checksums, and torn ends.
+- `log.py`: the host's `Disk`. `writer.py`: its thread. `snapshots.py`: snapshots and backups.
+"""

@@ -1,0 +1,44 @@
+"""The errors of a replica. The class tells a caller what has happened to its command."""
+
+
+class ReplicaError(Exception):
+    """The base of all errors of a replica."""
+
+
+class NotApplied(ReplicaError):
+    """The call had no effect, and never will. It is safe to repeat."""
+
+
+class Overloaded(NotApplied):
+    """Too many calls wait at this replica."""
+
+
+class Stopped(NotApplied):
+    """The replica does not run. If an error has stopped it, that error is the `__cause__`."""
+
+
+class OutcomeUnknown(ReplicaError):
+    """The call may have taken effect, or may do so later; but at most once."""
+
+
+class CommandFailed(ReplicaError):
+    """`apply` raised an exception. What it changed before that stays changed, on every node."""
+
+
+class ResultLost(ReplicaError):
+    """The command was applied. This node learned so from a snapshot, which lacks the result."""
+
+
+class DiskError(ReplicaError):
+    """The folder cannot be used: it is locked, or a read, a write or a sync has failed."""
+
+
+class DamagedFile(DiskError):
+    """A file is missing, or is not what was written."""
+
+
+class WrongFolder(DiskError):
+    """The folder was wiped, or belongs to another node, another cluster or a later release."""
+
+
+REPLACE_IT = "replace this member by one with a new id and an empty folder"

@@ -1,0 +1,100 @@
+"""The queue of all that uses the user's object: commands, reads, snapshots and restores.
+
+The object may lag behind the host (duty 3). So Raft goes on while a thread writes a large snapshot,
+or while a long log is applied.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections import deque
+from collections.abc import Callable, Iterator
+from functools import partial
+from time import monotonic
+
+from impl.runtime.machine.sessions import Sessions, decode_batch
+from impl.runtime.tasks import Tasks, in_thread
+
+_SLICE = 0.01
+"""Seconds after which the event loop gets its turn."""
+_COMMAND_COST = 64
+"""What a command counts in `applied_bytes`, besides its size."""
+
+
+class Applier:
+    """Does its work in order, within `run`. It calls `wake` when it wants `run` to be called."""
+
+    def __init__(self, sessions: Sessions, tasks: Tasks, wake: Callable[[], None]) -> None:
+        self.sessions = sessions
+        self.applied_index = 0
+        self.applied_bytes = 0
+        self.queued_bytes = 0
+        self._tasks = tasks
+        self._wake = wake
+        self._queue: deque[bytes | int | Callable[[], object]] = deque()
+        self._steps: Iterator[None] | None = None
+        self._lent = False
+        """Whether a thread has the object."""
+
+    def add(self, entry: bytes) -> None:
+        """Queue a committed entry."""
+        self._queue.append(entry)
+        self.queued_bytes += len(entry)
+
+    def reach(self, index: int) -> None:
+        """What is queued leads to the state at this index."""
+        self._queue.append(index)
+
+    def then(self, work: Callable[[], object]) -> None:
+        """Queue short work for the event loop."""
+        self._queue.append(work)
+
+    def lend(self, work: Callable[[], None], *, vital: bool) -> asyncio.Task[None]:
+        """Queue long work for a thread. If vital work fails, the object is never used again."""
+        turn = asyncio.get_running_loop().create_future()
+
+        async def take_turn() -> None:
+            await turn
+            await in_thread(work)
+
+        task = self._tasks.spawn(take_turn(), vital=vital)
+        self.then(partial(self._hand_over, turn, task, vital))
+        self._wake()
+        return task
+
+    def _hand_over(self, turn: asyncio.Future[None], task: asyncio.Task[None], vital: bool) -> None:
+        def take_back(_: object) -> None:
+            self._lent = vital and (task.cancelled() or task.exception() is not None)
+            self._wake()
+
+        self._lent = True
+        task.add_done_callback(take_back)
+        if not turn.done():
+            turn.set_result(None)
+
+    def run(self) -> None:
+        """Work for a short time."""
+        if self._steps is None:
+            if self._lent or not self._queue:
+                return
+            self._steps = self._work()
+        end = monotonic() + _SLICE
+        for _ in self._steps:
+            if monotonic() > end:
+                self._wake()
+                return
+        self._steps = None
+
+    def _work(self) -> Iterator[None]:
+        while self._queue and not self._lent:
+            item = self._queue.popleft()
+            if isinstance(item, bytes):
+                batch = decode_batch(item)
+                yield from self.sessions.apply(batch)
+                self.queued_bytes -= len(item)
+                self.applied_bytes += len(item) + _COMMAND_COST * len(batch.commands)
+            elif isinstance(item, int):
+                self.applied_index = item
+            else:
+                item()
+                yield

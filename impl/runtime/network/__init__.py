@@ -1,0 +1,11 @@
+"""The connections between replicas.
+
+Each node dials each other member, and sends on that connection. Both ends begin with a greeting.
+Frames for a peer that is down or slow are dropped; Raft sends them again. A snapshot gets its own
+connection, so heartbeats do not wait behind it. Bad bytes close their connection, and no more.
+A peer whose greeting was accepted is trusted to follow Raft.
+
+- `frames.py`: what is sent. `connection.py`: the bytes around it, and the limits.
+- `endpoints.py`: addresses and TLS. `admission.py`: which peers are accepted.
+- `peers.py`: listening, dialing and dialing again.
+"""

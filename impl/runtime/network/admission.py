@@ -1,0 +1,62 @@
+"""Decides by their greetings which peers are accepted, and whether this node is the wrong one."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from impl.raft import Raft
+from impl.runtime.errors import REPLACE_IT, WrongFolder
+from impl.runtime.network.connection import BadPeer
+from impl.runtime.network.frames import Greeting
+from impl.runtime.roster import Roster
+
+
+class Admission:
+    """The present roster. `changed` must have it written with the next Ready, and sent to peers."""
+
+    def __init__(self, roster: Roster, node: Raft, place: str, changed: Callable[[], None]) -> None:
+        self.roster = roster
+        self._node = node
+        self._place = place
+        self._changed = changed
+        self._refusing: set[int] = set()
+
+    def greeting(self, receiver: int, for_snapshot: bool = False) -> Greeting:
+        """What this node says first."""
+        return Greeting(self.roster, receiver, self._node.log.last_index > 0, for_snapshot)
+
+    def update(self, roster: Roster) -> None:
+        """Take a roster that may be new."""
+        if roster != self.roster:
+            self.roster = roster
+            self._changed()
+
+    def admit(self, greeting: Greeting) -> None:
+        """Learn from a peer's greeting, or raise BadPeer."""
+        own = self.roster.node
+        if greeting.receiver != own or greeting.roster.node == own:
+            called = f"node {greeting.roster.node} has dialed node {greeting.receiver}"
+            raise BadPeer(f"{called}, but reached node {own}; check the addresses")
+        if objection := self.roster.objection(greeting.roster):
+            raise BadPeer(objection)
+        self.update(self.roster.merged(greeting.roster))
+
+    def admit_answer(self, peer: int, greeting: Greeting) -> None:
+        """The same for a peer that this node has dialed. Only such peers can make it stop.
+
+        Raises:
+            WrongFolder: This node is empty and known with another folder, or a majority refuses it.
+        """
+        if greeting.roster.node != peer:
+            raise BadPeer(f"node {greeting.roster.node} answers there; check the addresses")
+        self._refusing.discard(peer)
+        objection = self.roster.objection(greeting.roster)
+        is_empty = self._node.log.last_index == 0
+        if objection and (is_empty or greeting.has_log):
+            self._refusing.add(peer)
+            is_ours = greeting.roster.cluster == self.roster.cluster
+            disowned = is_ours and greeting.roster.disowns(self.roster)
+            if (disowned and is_empty) or self._node.voters.is_quorum(self._refusing):
+                fix = f"; bring the right folder back, or {REPLACE_IT}" if disowned else ""
+                raise WrongFolder(f"{self._place} is refused: {objection}{fix}")
+        self.admit(greeting)

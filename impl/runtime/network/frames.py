@@ -1,0 +1,165 @@
+"""The frames of version 1. Each is a MessagePack array: its tag, then its fields.
+
+Raft's messages have classes of their own here, so that no change of the core changes the format.
+A later release may add fields with defaults at the end. The greeting names sender and receiver.
+"""
+
+from __future__ import annotations
+
+from operator import attrgetter
+from typing import Annotated, TypeAlias
+
+from msgspec import Meta, Struct, msgpack
+from msgspec.structs import asdict
+
+from impl.raft import Entries
+from impl.raft import messages as raft
+from impl.runtime.roster import NodeId, Roster
+
+
+class _Frame(Struct, array_like=True):
+    pass
+
+
+class Greeting(_Frame, tag=1):
+    """The first frame of both ends. The dialer sends it again when its roster has changed."""
+
+    roster: Roster
+    receiver: int
+    has_log: bool
+    for_snapshot: bool = False
+
+
+class Offer(_Frame, tag=2):
+    """InstallSnapshot. The parts of the file that `data` names follow."""
+
+    term: int
+    last_index: int
+    last_term: int
+    data: bytes
+    read_round: int
+
+
+class Part(_Frame, tag=3):
+    """A part of a snapshot, numbered from 0. An empty one is the last."""
+
+    number: int
+    data: bytes
+
+
+class Stored(_Frame, tag=4):
+    """The answer to a part."""
+
+
+class Change(_Frame, tag=5):
+    """Asks the leader for these members, unless the members have changed after `seen_index`."""
+
+    seen_index: int
+    voters: Annotated[tuple[NodeId, ...], Meta(min_length=1)]
+    learners: tuple[NodeId, ...]
+
+
+class HandOver(_Frame, tag=6):
+    """Asks the leader of a term to hand over."""
+
+    term: int
+    target: int
+
+
+class LogLost(_Frame, tag=7):
+    """The leader tells a follower that it lacks entries which it had acknowledged."""
+
+
+class _AppendEntries(_Frame, tag=16):
+    term: int
+    prev_log_index: int
+    prev_log_term: int
+    terms: list[int]
+    commands: list[bytes]
+    leader_commit: int
+    read_round: int
+
+
+class _AppendReply(_Frame, tag=17):
+    term: int
+    success: bool
+    match_index: int
+    read_round: int
+    prev_log_index: int
+    hint_index: int
+    hint_term: int
+
+
+class _RequestVote(_Frame, tag=18):
+    term: int
+    last_log_index: int
+    last_log_term: int
+    pre_vote: bool
+    transfer: bool
+
+
+class _VoteReply(_Frame, tag=19):
+    term: int
+    vote_granted: bool
+    pre_vote: bool
+
+
+class _Proposal(_Frame, tag=20):
+    term: int
+    commands: list[bytes]
+
+
+class _ReadRequest(_Frame, tag=21):
+    term: int
+    context: bytes
+
+
+class _ReadReply(_Frame, tag=22):
+    term: int
+    context: bytes
+    read_index: int
+
+
+class _TimeoutNow(_Frame, tag=23):
+    term: int
+
+
+_Replication: TypeAlias = _AppendEntries | _AppendReply | _Proposal | _ReadRequest | _ReadReply
+_Election: TypeAlias = _RequestVote | _VoteReply | _TimeoutNow
+_Operation: TypeAlias = Change | HandOver | LogLost
+Frame: TypeAlias = Greeting | Offer | Part | Stored | _Operation | _Replication | _Election
+
+_FRAMES: dict[type[raft.Message], type[Frame]] = {
+    raft.AppendReply: _AppendReply,
+    raft.RequestVote: _RequestVote,
+    raft.VoteReply: _VoteReply,
+    raft.Proposal: _Proposal,
+    raft.ReadRequest: _ReadRequest,
+    raft.ReadReply: _ReadReply,
+    raft.TimeoutNow: _TimeoutNow,
+}
+_MESSAGES = {frame: message for message, frame in _FRAMES.items()}
+_FIELDS = {message: attrgetter(*frame.__struct_fields__) for message, frame in _FRAMES.items()}
+
+encode = msgpack.Encoder().encode
+decode = msgpack.Decoder(Frame).decode
+
+
+def from_message(m: raft.Message) -> Frame:
+    """The frame of any message but InstallSnapshot."""
+    if type(m) is raft.AppendEntries:
+        run = (m.prev_log_index, m.prev_log_term, m.entries.terms, m.entries.commands)
+        return _AppendEntries(m.term, *run, m.leader_commit, m.read_round)
+    if type(m) is raft.TimeoutNow:
+        return _TimeoutNow(m.term)
+    return _FRAMES[type(m)](*_FIELDS[type(m)](m))
+
+
+def to_message(f: Frame, sender: int, receiver: int) -> raft.Message | None:
+    """The message in a frame; None if the frame is the runtime's own."""
+    if type(f) is _AppendEntries:
+        entries = Entries(f.prev_log_index + 1, f.terms, f.commands)
+        run = (f.prev_log_index, f.prev_log_term, entries)
+        return raft.AppendEntries(f.term, sender, receiver, *run, f.leader_commit, f.read_round)
+    kind = _MESSAGES.get(type(f))
+    return None if kind is None else kind(sender=sender, receiver=receiver, **asdict(f))

@@ -1,0 +1,11 @@
+"""A replica: it joins the disk, the network and the user's object to a `RaftHost`.
+
+    submit -> commands.py -> driver.py -> host -> disk, peers ... -> applier -> the caller's result
+
+- `replica.py`, `blocking.py`: what users call. `settings.py`, `status.py`: what goes in and out.
+- `opening.py`: the start from a folder, a backup or a running cluster.
+- `driver.py`: the host's events, and the order of writing, sending and applying.
+- `commands.py`, `reads.py`: the calls that wait. `changes.py`: members and leadership.
+- `compaction.py`: takes and restores snapshots. `transfers.py`: sends and receives them.
+- `recording.py`: traces.
+"""

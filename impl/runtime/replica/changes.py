@@ -1,0 +1,141 @@
+"""Changes of the members and of the leader, asked for at any node."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass
+from time import monotonic
+
+from impl.raft import Members
+from impl.runtime.errors import NotApplied, OutcomeUnknown
+from impl.runtime.network.frames import Change, HandOver
+from impl.runtime.replica.driver import Driver
+
+_GLANCE = 0.01
+"""Seconds between two looks at a condition. These calls are rare."""
+
+
+@dataclass(frozen=True)
+class Wish:
+    """What a call wants of the members. Fulfilling it twice changes nothing more."""
+
+    voter: int | None = None
+    learner: int | None = None
+    gone: int | None = None
+
+    def goal(self, members: Members) -> Members:
+        """The members after the change. Raises ValueError if no voter would be left."""
+        named = {self.voter, self.learner, self.gone}
+        voters = set(members.voters) - named
+        learners = set(members.learners) - named
+        if self.voter is not None:
+            voters.add(self.voter)
+        if self.learner is not None:
+            learners.add(self.learner)
+        if not voters:
+            raise ValueError(f"node {members.voters[0]} is the last voter; add another one first")
+        return Members(tuple(sorted(voters)), learners=tuple(sorted(learners)))
+
+    def may_begin(self, members: Members) -> bool:
+        """Whether no change is under way, or this one calls off a new voter that catches up."""
+        catching_up = set(members.next_voters) - set(members.voters)
+        return members.is_settled or self.gone in catching_up
+
+
+async def until(driver: Driver, condition: Callable[[], object], deadline: float) -> None:
+    """Wait for a condition. Raises NotApplied at the deadline, or if the node stops."""
+    while not condition():
+        driver.check_running()
+        if monotonic() >= deadline:
+            raise NotApplied(f"timed out: {driver.obstacle()}")
+        await asyncio.sleep(_GLANCE)
+
+
+async def _insist(
+    driver: Driver,
+    request: Callable[[], Change | HandOver | None],
+    is_done: Callable[[], bool],
+    deadline: float,
+) -> None:
+    """Ask the leader again and again."""
+    asked_at: float | None = None
+
+    def ask() -> bool:
+        nonlocal asked_at
+        if is_done():
+            return True
+        leader = driver.node.leader
+        frame = request()
+        is_due = asked_at is None or monotonic() > asked_at + driver.settings.dialing.pause
+        if is_due and frame is not None and leader is not None:
+            asked_at = monotonic()
+            send = driver.receive if leader == driver.id else driver.peers.send
+            send(leader, frame)
+        return False
+
+    try:
+        await until(driver, ask, deadline)
+    except NotApplied as error:
+        if asked_at is None:
+            raise
+        raise OutcomeUnknown(f"the change may still happen; {error}") from error.__cause__
+
+
+async def change_members(driver: Driver, wish: Wish, deadline: float) -> None:
+    """Return when the wish is fulfilled and committed."""
+    host = driver.host
+
+    def request() -> Change | None:
+        if not wish.may_begin(host.applied_members):
+            return None
+        goal = wish.goal(host.applied_members)
+        return Change(host.applied_index, goal.voters, goal.learners)
+
+    def is_done() -> bool:
+        return wish.goal(host.applied_members) == host.applied_members
+
+    try:
+        await _insist(driver, request, is_done, deadline)
+    except (NotApplied, OutcomeUnknown) as error:
+        members = host.applied_members
+        for node in set(members.next_voters) - set(members.voters):
+            fix = f"start it with join=True, or call remove_member({node})"
+            kind = OutcomeUnknown if node == wish.voter else type(error)
+            raise kind(f"{error}; a change waits for node {node} to catch up: {fix}") from None
+        raise
+
+
+async def transfer_leadership(driver: Driver, target: int, deadline: float) -> None:
+    """Return when the target leads."""
+    node = driver.node
+
+    def request() -> HandOver:
+        return HandOver(node.current_term, target)
+
+    await _insist(driver, request, lambda: node.leader == target, deadline)
+
+
+async def leave(driver: Driver) -> None:
+    """Before a shutdown: let the calls end, and hand over. Each gets one election timeout."""
+    node = driver.node
+    patience = driver.settings.election_timeout
+
+    def successors() -> list[int]:
+        reached = [n for n in node.members.voters if n != driver.id and not driver.peers.problem(n)]
+        return reached if node.voters.is_quorum([driver.id, *reached]) else []
+
+    def is_idle() -> bool:
+        return not len(driver.commands) and not len(driver.reads)
+
+    def is_relieved() -> bool:
+        return node.leader not in (None, driver.id) or target not in successors()
+
+    with suppress(NotApplied):
+        await until(driver, is_idle, monotonic() + patience)
+    if node.leader == driver.id and successors():
+        target = max(successors(), key=lambda n: node.progress[n].match_index)
+        driver.receive(driver.id, HandOver(node.current_term, target))
+        with suppress(NotApplied):
+            await until(driver, is_relieved, monotonic() + patience)

@@ -1,0 +1,177 @@
+"""The commands of this replica's callers, from `submit` to their results.
+
+A command first waits here; if it ends now, it was not applied. Then it is proposed in a batch; from
+now on only its result tells what has happened.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections import deque
+from collections.abc import Callable
+from time import monotonic
+from typing import Any
+
+from msgspec import Struct, msgpack
+
+from impl.runtime.errors import NotApplied, OutcomeUnknown, Overloaded, ReplicaError
+from impl.runtime.machine.sessions import Batch, Failure
+
+MAX_COMMAND = 4 << 20
+MAX_PENDING_BYTES = 256 << 20
+_BATCH_COMMANDS = 1024
+_BATCH_BYTES = 256 << 10
+_PROPOSED_COMMANDS = 4096
+_PROPOSED_BYTES = 8 << 20
+"""No further batch is proposed while this much has no result."""
+
+
+class _Call(Struct):
+    command: bytes
+    result: asyncio.Future[Any]
+    deadline: float
+
+
+class _Proposed(Struct):
+    calls: list[_Call]
+    size: int
+
+
+class Commands:
+    """Batches commands, and repeats a batch that has no result after `patience` seconds."""
+
+    def __init__(self, node: int, life: int, max_pending: int, patience: float) -> None:
+        self.waiting: deque[_Call] = deque()
+        self.must_repeat = False
+        self._node = node
+        self._life = life
+        self._max_pending = max_pending
+        self._patience = patience
+        self._loop = asyncio.get_running_loop()
+        self._proposed: dict[int, _Proposed] = {}
+        self._next = 0
+        self._waiting_bytes = self._proposed_bytes = self._proposed_commands = 0
+        self._progress_at = 0.0
+        self._repeats = 0
+        self._sweep_at = 0.0
+
+    def __len__(self) -> int:
+        return len(self.waiting) + self._proposed_commands
+
+    def add(self, command: bytes, timeout: float) -> asyncio.Future[Any]:
+        """Accept an encoded command. Returns its future result."""
+        size = len(command)
+        if size > MAX_COMMAND:
+            raise ValueError(f"the command has {size} bytes, the limit is {MAX_COMMAND}; split it")
+        if len(self) >= self._max_pending or self._waiting_bytes > MAX_PENDING_BYTES:
+            raise Overloaded(
+                f"{len(self)} commands wait at node {self._node}; submit fewer at once"
+            )
+        call = _Call(command, self._loop.create_future(), monotonic() + timeout)
+        self.waiting.append(call)
+        self._waiting_bytes += size
+        if timeout < self._patience:
+            self._sweep_at = min(self._sweep_at, call.deadline)
+        return call.result
+
+    def propose(self, propose: Callable[[bytes], object]) -> None:
+        """Propose what is due. If `propose` raises, its batch stays due."""
+        if self.must_repeat:
+            for number, batch in self._proposed.items():
+                propose(self._entry(number, batch))
+            self.must_repeat = False
+            self._progress_at = monotonic()
+        while self.waiting and self._has_room():
+            batch = self._take()
+            if not batch.calls:
+                return
+            try:
+                propose(self._entry(self._next, batch))
+            except Exception:
+                self.waiting.extendleft(reversed(batch.calls))
+                self._waiting_bytes += batch.size
+                raise
+            if not self._proposed:
+                self._progress_at = monotonic()
+                self._repeats = 0
+            self._proposed[self._next] = batch
+            self._proposed_commands += len(batch.calls)
+            self._proposed_bytes += batch.size
+            self._next += 1
+
+    def _has_room(self) -> bool:
+        few = self._proposed_commands < _PROPOSED_COMMANDS
+        return few and self._proposed_bytes < _PROPOSED_BYTES
+
+    def _take(self) -> _Proposed:
+        calls: list[_Call] = []
+        size = 0
+        while self.waiting and size < _BATCH_BYTES and len(calls) < _BATCH_COMMANDS:
+            call = self.waiting.popleft()
+            self._waiting_bytes -= len(call.command)
+            if not call.result.done():
+                calls.append(call)
+                size += len(call.command)
+        return _Proposed(calls, size)
+
+    def _entry(self, number: int, batch: _Proposed) -> bytes:
+        oldest = next(iter(self._proposed), number)
+        commands = [call.command for call in batch.calls]
+        return msgpack.encode(Batch(self._node, self._life, number, oldest, commands))
+
+    def answer(self, number: int, results: list[object]) -> None:
+        """A batch was applied."""
+        if number not in self._proposed:
+            return
+        self._progress_at = monotonic()
+        self._repeats = 0
+        for call, result in zip(self._forget(number), results, strict=True):
+            if call.result.done():
+                continue
+            if type(result) is Failure:
+                call.result.set_exception(result.error)
+            else:
+                call.result.set_result(result)
+
+    def _forget(self, number: int) -> list[_Call]:
+        batch = self._proposed.pop(number)
+        self._proposed_commands -= len(batch.calls)
+        self._proposed_bytes -= batch.size
+        return batch.calls
+
+    def tick(self, obstacle: Callable[[], str]) -> None:
+        """Notice lost batches and timeouts. A timer for each call would cost more than the call."""
+        now = monotonic()
+        is_late = now > self._progress_at + self._patience * min(1 + self._repeats, 4)
+        if self._proposed and is_late and not self.must_repeat:
+            self.must_repeat = True
+            self._repeats += 1
+        if now >= self._sweep_at:
+            self._sweep_at = now + self._patience
+            if len(self):
+                self.expire(now, NotApplied(f"timed out: {obstacle()}"))
+
+    def expire(self, now: float, reason: NotApplied) -> None:
+        """End the calls whose deadline has come, and forget those that were cancelled."""
+        unsent = f"the command was not applied; {reason}"
+        sent = f"the command may or may not be applied; {reason}"
+
+        def end(call: _Call, kind: type[ReplicaError], text: str) -> None:
+            if call.deadline > now:
+                self._sweep_at = min(self._sweep_at, call.deadline)
+            elif not call.result.done():
+                error = kind(text)
+                error.__cause__ = reason.__cause__
+                call.result.set_exception(error)
+
+        for call in self.waiting:
+            end(call, type(reason), unsent)
+        self.waiting = deque(call for call in self.waiting if not call.result.done())
+        self._waiting_bytes = sum(len(call.command) for call in self.waiting)
+        is_oldest = True  # a batch after one that still waits must stay: sessions allow no gap
+        for number, batch in list(self._proposed.items()):
+            for call in batch.calls:
+                end(call, OutcomeUnknown, sent)
+            is_oldest = is_oldest and all(call.result.done() for call in batch.calls)
+            if is_oldest:
+                self._forget(number)

@@ -1,0 +1,285 @@
+"""`Replica`: a Python object that is replicated by Raft."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Mapping
+from contextlib import ExitStack
+from functools import partial
+from pathlib import Path
+from threading import get_ident
+from time import monotonic
+from typing import Any, Generic, Self, TypeVar, Unpack
+
+from msgspec.structs import replace
+
+from impl.runtime.errors import Stopped
+from impl.runtime.machine import parts, values
+from impl.runtime.machine.sessions import StateMachine
+from impl.runtime.replica import changes, settings
+from impl.runtime.replica.changes import Wish
+from impl.runtime.replica.compaction import write_backup
+from impl.runtime.replica.driver import Driver
+from impl.runtime.replica.opening import open_log
+from impl.runtime.replica.settings import AnyPath, Options, Settings
+from impl.runtime.replica.status import Status, status_of
+from impl.runtime.tasks import in_thread
+
+M = TypeVar("M", bound=StateMachine)
+T = TypeVar("T")
+
+
+class Replica(Generic[M]):
+    """One node of a cluster. Use it in `async with`, once, and within one event loop.
+
+    Every call works at every member. A `timeout` is in seconds; None means that of the replica,
+    and `math.inf` means no limit. A call that times out raises NotApplied or OutcomeUnknown.
+
+    Args:
+        machine: A new object, in the same state on every node and at every start. From now on, use
+            it only through `submit` and `read`.
+        folder: Where this node keeps its data.
+        id: This node's number. An id belongs to one folder for ever.
+        members: The addresses by id. At the first start, these nodes are the voters; later, the log
+            says who votes. Without members, the node is alone and opens no port.
+        options: See `docs/use-raft.md`, or `Settings`.
+    """
+
+    def __init__(
+        self,
+        machine: M,
+        *,
+        folder: AnyPath,
+        id: int = 1,  # noqa: A002
+        members: Mapping[int, str] | None = None,
+        **options: Unpack[Options],
+    ) -> None:
+        settings.check_methods(machine)
+        settings.check_options(options)
+        self._settings = Settings(id, members, folder, **options)
+        self._machine = machine
+        self._driver: Driver | None = None
+        self._thread: int | None = None
+        self._is_closing = False
+
+    async def __aenter__(self) -> Self:
+        await self.start()
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    async def start(self) -> None:
+        """Open the folder and the port. This does not wait for a leader.
+
+        Raises:
+            DiskError: The folder is locked, damaged, or not this node's.
+            ReplicaError: The port is taken, or a node that joins reaches no member.
+        """
+        if self._thread is not None:
+            raise RuntimeError("a replica starts only once; make a new one, with a new object")
+        self._thread = get_ident()
+        await in_thread(self._try_snapshot)
+        opened = ExitStack()
+        try:
+            log = await open_log(self._settings, opened)
+            driver = self._driver = Driver(self._machine, self._settings, log, opened)
+        except BaseException:
+            opened.close()
+            raise
+        try:
+            if self._is_closing:
+                raise Stopped(f"node {driver.id} is closed")
+            await driver.start()
+        except BaseException:
+            driver.stop()
+            driver.peers.close()
+            await driver.ended.wait()
+            if driver.error is not None:
+                raise driver.error from driver.error.__cause__
+            raise
+
+    def _try_snapshot(self) -> None:
+        """A state that cannot be stored should fail now, and not after days."""
+        try:
+            for _ in parts.split(self._machine.snapshot()):
+                pass
+        except TypeError as error:
+            raise TypeError(f"{type(self._machine).__name__}.snapshot(): {error}") from error
+
+    async def close(self) -> None:
+        """Let waiting calls end, hand leadership over, and release the folder and the port."""
+        self._is_closing = True
+        driver = self._driver
+        if driver is None:
+            return
+        try:
+            await changes.leave(driver)
+        finally:
+            driver.stop()
+            await driver.ended.wait()
+
+    async def wait_stopped(self) -> None:
+        """Wait until the replica has stopped. If an error has stopped it, raise that error."""
+        driver = self._started()
+        await driver.ended.wait()
+        if driver.error is not None:
+            raise driver.error
+
+    # --- The object
+
+    async def submit(self, command: object, *, timeout: float | None = None) -> Any:
+        """Store a command on a majority's disks, apply it once, and return what `apply` returns.
+
+        The commands of one replica are applied in the order of the calls. A cancelled command
+        may still be applied, but never after a later one.
+
+        Raises:
+            NotApplied: The command was not applied, and never will be.
+            OutcomeUnknown: It was proposed, but no result came in time.
+            CommandFailed: `apply` raised an exception.
+            ResultLost: It was applied, but the result is not known here.
+            TypeError, ValueError: It is no plain value, or larger than 4 MiB.
+        """
+        driver = self._running()
+        result = driver.commands.add(values.encode(command), self._seconds(timeout))
+        driver.wake()
+        return await result
+
+    async def read(
+        self, query: Callable[[M], T], *, timeout: float | None = None, stale: bool = False
+    ) -> T:
+        """Call `query` with the object, which has every command that was acknowledged anywhere.
+
+        The query must change nothing, and should copy what later commands may change.
+        With `stale`, no other node is asked, and the object may be behind by any amount.
+        """
+        driver = self._running()
+        result: asyncio.Future[T] = driver.reads.add(query, self._seconds(timeout), stale)
+        driver.wake()
+        return await result
+
+    async def backup(
+        self, file: AnyPath, *, timeout: float | None = None, stale: bool = False
+    ) -> None:
+        """Write the state that a `read` would see to a file, for `from_backup`."""
+        driver = self._running()
+        path = Path(file).resolve()
+        if path.is_dir() or path.parent == driver.log.folder.path.resolve():
+            raise ValueError(f"cannot back up to {file}; name a file outside the replica's folder")
+        await self.read(lambda _: None, timeout=timeout, stale=stale)
+        writing = driver.applier.lend(
+            partial(write_backup, driver.applier.sessions, path), vital=False
+        )
+        await asyncio.wait([writing])
+        if writing.cancelled():
+            driver.check_running()
+        writing.result()
+
+    # --- The cluster
+
+    def status(self) -> Status:
+        """What this node knows now. This also works after it has stopped."""
+        return status_of(self._started())
+
+    async def wait_for_leader(self, *, timeout: float | None = None) -> int:
+        """The id of the leader, as soon as this node is a member and reaches one."""
+        driver = self._running()
+        await changes.until(driver, driver.reaches_leader, monotonic() + self._seconds(timeout))
+        assert driver.node.leader is not None, "it was just reached"
+        return driver.node.leader
+
+    async def transfer_leadership(self, node: int, *, timeout: float | None = None) -> None:
+        """Make a voter the leader."""
+        driver, deadline = await self._catch_up(timeout, node)
+        if node not in driver.node.members.voters:
+            raise ValueError(f"node {node} is not among the voters {driver.node.members.voters}")
+        await changes.transfer_leadership(driver, node, deadline)
+
+    async def add_member(
+        self, node: int, address: str, *, learner: bool = False, timeout: float | None = None
+    ) -> None:
+        """Add a node that starts with `join=True`. It votes once it has caught up.
+
+        A learner gets all commands and serves calls, but does not vote.
+        """
+        driver, deadline = await self._catch_up(timeout, node)
+        if learner and node in driver.host.applied_members.voters:
+            raise ValueError(f"node {node} is a voter already")
+        self._introduce(driver, node, address)
+        wish = Wish(learner=node) if learner else Wish(voter=node)
+        await changes.change_members(driver, wish, deadline)
+
+    async def promote_member(self, node: int, *, timeout: float | None = None) -> None:
+        """Make a learner a voter, once it has caught up."""
+        driver, deadline = await self._catch_up(timeout, node)
+        if node not in driver.host.applied_members.nodes:
+            raise ValueError(f"node {node} is not a member; call add_member")
+        await changes.change_members(driver, Wish(voter=node), deadline)
+
+    async def remove_member(self, node: int, *, timeout: float | None = None) -> None:
+        """Remove a node, running or not. For a voter that still catches up, call its change off."""
+        driver, deadline = await self._catch_up(timeout, node)
+        self._check_known(driver, node)
+        await changes.change_members(driver, Wish(gone=node), deadline)
+
+    async def replace_member(
+        self, old: int, new: int, address: str, *, timeout: float | None = None
+    ) -> None:
+        """Remove a node and add a voter in one change, once the new one has caught up."""
+        driver, deadline = await self._catch_up(timeout, old, new)
+        if old == new:
+            raise ValueError(f"id {old} belongs to its folder for ever; give the new node a new id")
+        self._check_known(driver, old)
+        self._introduce(driver, new, address, leaving=old)
+        await changes.change_members(driver, Wish(voter=new, gone=old), deadline)
+
+    # --- Checks
+
+    async def _catch_up(self, timeout: float | None, *nodes: int) -> tuple[Driver, float]:
+        """Learn all committed changes. Returns the driver and the call's deadline."""
+        for node in nodes:
+            settings.check_number("a node's id", node)
+        deadline = monotonic() + self._seconds(timeout)
+        await self.read(lambda _: None, timeout=timeout)
+        return self._running(), deadline
+
+    def _check_known(self, driver: Driver, node: int) -> None:
+        members = driver.host.applied_members.nodes
+        if node not in members and not driver.peers.address(node):
+            raise ValueError(f"node {node} was never a member; the members are {members}")
+
+    def _introduce(self, driver: Driver, node: int, address: str, leaving: int = 0) -> None:
+        if self._settings.members is None:
+            fix = f'start it with members={{{driver.id}: "HOST:PORT"}}'
+            raise ValueError(f"this node has no address; {fix}")
+        self._settings.dialing.endpoints.parse(address)
+        roster = driver.admission.roster
+        for member in driver.host.applied_members.nodes:
+            is_there = address in (driver.peers.address(member), roster.addresses.get(member))
+            if is_there and member not in (node, leaving):
+                raise ValueError(f"{address} is the address of node {member}; choose another one")
+            if member == node and node in roster.folders and not is_there:
+                raise ValueError(f"node {node} is a member at another address; choose a new id")
+        driver.admission.update(replace(roster, addresses=roster.addresses | {node: address}))
+
+    def _seconds(self, timeout: float | None) -> float:
+        if timeout is None:
+            return self._settings.timeout
+        return settings.check_seconds("timeout", timeout)
+
+    def _started(self) -> Driver:
+        if self._driver is None:
+            raise Stopped("the replica has not started; use `async with`, or call start()")
+        return self._driver
+
+    def _running(self) -> Driver:
+        driver = self._started()
+        if driver.ending is not None or self._is_closing:
+            driver.check_running()
+            raise Stopped(f"node {driver.id} is closing")
+        if get_ident() != self._thread:
+            raise RuntimeError(
+                "a Replica belongs to one event loop; threads need a BlockingReplica"
+            )
+        return driver

@@ -1,0 +1,145 @@
+"""The arguments of a replica, checked before anything is opened."""
+
+from __future__ import annotations
+
+import difflib
+import inspect
+import math
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from os import PathLike
+from typing import TypeAlias, TypedDict
+
+from impl.runtime.network.endpoints import TLS, Endpoints
+from impl.runtime.network.peers import Dialing
+
+AnyPath: TypeAlias = str | PathLike[str]
+
+ELECTION_TICKS = 40
+"""Many short ticks make it unlikely that two nodes stand at the same time."""
+HEARTBEAT_TICKS = 4
+
+
+class Options(TypedDict, total=False):
+    """The optional keywords of a replica. `Settings` has their defaults and meanings."""
+
+    cluster: str
+    join: bool
+    from_backup: AnyPath | None
+    listen: str | None
+    tls: TLS | None
+    insecure: bool
+    timeout: float
+    election_timeout: float
+    max_pending: int
+    snapshot_bytes: int
+    on_leader_change: Callable[[int | None], object] | None
+    record: AnyPath | None
+
+
+@dataclass
+class Settings:
+    """All arguments. Times are in seconds. Raises ValueError or TypeError."""
+
+    id: int
+    members: Mapping[int, str] | None
+    folder: AnyPath
+    cluster: str = ""
+    """A name. Nodes and folders with another one are refused."""
+    join: bool = False
+    """With an empty folder: join the cluster that runs at `members`, and do not found one."""
+    from_backup: AnyPath | None = None
+    """With an empty folder: found a cluster with the state in this file."""
+    listen: str | None = None
+    """Where to listen, if not at the node's address in `members`."""
+    tls: TLS | None = None
+    insecure: bool = False
+    """Allow plain text beyond loopback."""
+    timeout: float = 10.0
+    """For calls that name none."""
+    election_timeout: float = 1.0
+    max_pending: int = 100_000
+    """How many commands may wait here, and how many reads."""
+    snapshot_bytes: int = 2 << 20
+    """Take a snapshot when the log has grown by this much, and by the last snapshot's size."""
+    on_leader_change: Callable[[int | None], object] | None = None
+    """Called in the event loop with the new leader, or with None while none is known."""
+    record: AnyPath | None = None
+    """A folder for traces."""
+    dialing: Dialing = field(init=False)
+
+    def __post_init__(self) -> None:
+        for name in ("id", "max_pending", "snapshot_bytes"):
+            check_number(name, getattr(self, name))
+        for name, kind in (("cluster", str), ("join", bool), ("insecure", bool)):
+            if not isinstance(getattr(self, name), kind):
+                raise TypeError(f"{name} must be a {kind.__name__}; got {getattr(self, name)!r}")
+        if not isinstance(self.folder, str | PathLike) or not self.folder:
+            raise TypeError(f'folder must be a path, like "data/1"; got {self.folder!r}')
+        check_seconds("timeout", self.timeout)
+        if math.isinf(check_seconds("election_timeout", self.election_timeout)):
+            raise ValueError("election_timeout must be finite")
+        if self.on_leader_change is not None:
+            check_function("on_leader_change", self.on_leader_change)
+        endpoints = Endpoints(self.tls, self.insecure)
+        self._check_members(endpoints)
+        pause = self.election_timeout / 5
+        patience = max(5 * self.election_timeout, 5)
+        self.dialing = Dialing(endpoints, dict(self.members or {}), pause, patience)
+
+    def _check_members(self, endpoints: Endpoints) -> None:
+        members = self.members
+        if not isinstance(members, Mapping | None):
+            raise TypeError(f'members must be like {{1: "127.0.0.1:7001"}}; got {members!r}')
+        if self.join and (len(members or {}) < 2 or self.from_backup is not None):
+            raise ValueError("join=True needs a running node in members, and no from_backup")
+        if members is None:
+            if self.listen is not None:
+                raise ValueError("listen needs members; a node without members has no network")
+            return
+        for node in members:
+            check_number("an id in members", node)
+        if self.id not in members:
+            raise ValueError(f"id {self.id} is not among the members {sorted(members)}; add it")
+        if len(set(map(endpoints.parse, members.values()))) < len(members):
+            raise ValueError("two members have the same address; give each its own port")
+        if self.listen is not None:
+            endpoints.parse(self.listen)
+
+
+def check_options(options: Options) -> None:
+    """Refuse an unknown keyword."""
+    known = sorted(Options.__optional_keys__)
+    for name in options.keys() - set(known):
+        meant = difflib.get_close_matches(name, known, 1) or known
+        raise TypeError(f"a replica has no option {name!r}; use {', '.join(meant)}")
+
+
+def check_number(name: str, value: object) -> None:
+    """Refuse all but a positive integer."""
+    if type(value) is not int or not 0 < value < 2**63:
+        raise ValueError(f"{name} must be a positive integer; got {value!r}")
+
+
+def check_seconds(name: str, value: object) -> float:
+    """Refuse all but a positive time."""
+    if not isinstance(value, int | float) or not value > 0:
+        raise ValueError(f"{name} must be a positive number of seconds; got {value!r}")
+    return value
+
+
+def check_function(name: str, value: object) -> None:
+    """Refuse all but a function that does its work when it is called."""
+    if not callable(value) or inspect.iscoroutinefunction(value):
+        raise TypeError(f"{name} must be a function, and not `async`; got {value!r}")
+
+
+def check_methods(machine: object) -> None:
+    """Refuse an object that cannot be replicated."""
+    if isinstance(machine, type):
+        raise TypeError(f"pass an object, not its class: write {machine.__name__}()")
+    for name in ("apply", "snapshot", "restore"):
+        method = f"{type(machine).__name__}.{name}"
+        if not hasattr(machine, name):
+            raise TypeError(f"{method} is missing; a replica needs apply, snapshot and restore")
+        check_function(method, getattr(machine, name))
