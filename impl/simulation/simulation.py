@@ -70,6 +70,7 @@ class Simulation:
         # For hosts without an observer, who might keep them: new events cost a tenth of the time.
         self._begins = {n: BeginWrite(n) for n in cluster.ids}
         self._deliveries = {n: Deliver(n, None) for n in cluster.ids}
+        self._tick_events = {n: Tick(n) for n in cluster.ids}
         self._finishes = {n: FinishWrite(n) for n in cluster.ids}
         self._heap: list[tuple[int, int, Handler, int, Any]] = []
         self._scheduled = 0
@@ -163,7 +164,7 @@ class Simulation:
         self.schedule(self._ticks[target], self._tick, target, None)
         host = self.hosts[target]
         if host.node is not None:
-            self.enter(host, Tick(target))
+            self.enter(host, self._tick_events[target] if host.observer is None else Tick(target))
             self.work(host)
 
     def _deliver(self, target: int, message: Any) -> None:
