@@ -1,7 +1,7 @@
 """The native search with covering. `explore/reduction/covering.py` says why it is sound.
 
-The search is breadth-first over the steps that change a core. It keeps whole rows and compares
-them in full, so no collision can hide a state. A *round* takes some states through two phases:
+The search takes only the steps that change a core. It keeps whole rows and compares them in
+full, so no collision can hide a state. A *round* takes some states through two phases:
 
 1. *Expand.* Each worker makes the successors of its part of the round, checks the steps, and gives
    each successor a key: a hash of its core that does not depend on names.
@@ -13,6 +13,7 @@ figures and the counterexample are the same for any number of workers. The searc
 round with the first violation.
 
 - `search.py`: the rounds, limits and figures.
+- `waiting.py`: the order of the states.
 - `probe.py`: asks the finished search for the audit.
 - `store.py`: the memory of rows, successors and workers.
 - `loops.py`: the two phases, which the program compiles.

@@ -201,7 +201,7 @@ def find_cover(rows, start, tail, mark, ties, kept, table, notes):
 
 
 def retire(at, tail, mark, ties, kept, table, notes):
-    """Take the states that a new row covers out of the table. Returns whether its key has room."""
+    """Take the states that a new row covers out of the table. Counts these, and the others."""
     spot, order = home(mark, table.size), np.int64(mark & HALF)
     left = retired = 0
     while table[spot] != 0:
@@ -215,7 +215,7 @@ def retire(at, tail, mark, ties, kept, table, notes):
             else:
                 left += 1
         spot = (spot + 1) & (table.size - 1)
-    return retired != 0 or left < CROWD
+    return retired, left
 
 
 def crowded_mark(kept, at, tail, mark):
@@ -249,14 +249,17 @@ def rehash(old, new):
 def keep_row(at, tail, mark, ties, kept, table, cursor, notes):
     """Enter a saturated row into the table. Returns its fate, as `admit` has it."""
     kept[at - 1] = tail << 33 | np.int64(mark & HALF)
-    if cursor[PROBING] != 0 or not retire(at, tail, mark, ties, kept, table, notes):
+    retired, left = 0, CROWD
+    if cursor[PROBING] == 0:
+        retired, left = retire(at, tail, mark, ties, kept, table, notes)
+    if retired == 0 and left >= CROWD:
         mark = crowded_mark(kept, at, tail, mark)
         known = find_cover(kept, at, tail, mark, ties, kept, table, notes)
         if known != 0:
             return -known
     cursor[TAKEN] += occupy(table, mark >> 32 << 32 | np.uint64(at))
     cursor[END] = at + FIXED_WORDS + tail
-    return at
+    return retired << 32 | at
 
 
 def take_room(cursor, words):
@@ -294,7 +297,8 @@ def admit(
 ):  # fmt: skip
     """Phase 2: decide on the successors `own`, from `cursor[DECIDED]` on, while there is room.
 
-    A *fate* is the offset of the new state, or minus the offset of the state that covers it.
+    The *fate* of a covered successor is minus the offset of its cover. That of a new state is
+    the number of states that it retires << 32 | its offset.
     """
     for i in range(cursor[DECIDED], cursor[OWNED]):
         look_ahead(i, cursor[OWNED], own, kept, table, cand, cand_at, marks)

@@ -27,11 +27,13 @@ from model_check.explore.native.covering import loops
 from model_check.explore.native.covering.probe import CoveringProbe
 from model_check.explore.native.covering.program import CoveringProgram
 from model_check.explore.native.covering.store import Kept, Successors, Worker
+from model_check.explore.native.covering.waiting import Waiting
 from model_check.explore.native.engine import PROGRESS_SECONDS, Engine, Words
 from model_check.explore.reduction.covering import Link, replay
 
 FEWEST_STEPS, MOST_STEPS = 1 << 15, 1 << 18
 """A round has about so many steps. Small rounds retire more states before they are expanded."""
+FIRST_PARENTS = 16
 FEW_PARENTS = 64
 """A round with fewer parents is not worth waking threads."""
 
@@ -49,13 +51,14 @@ class CoveringSearch(Engine):
         self.workers = [Worker(self, number, options.workers) for number in range(options.workers)]
         self.kept, self.found = Kept(self.layout.fixed_words), Successors(options.workers)
         self.parents: Words = np.zeros(0, np.int64)
-        self.round_size, self.waiting = 16, 0
+        self.waiting = Waiting()
         self.counts = np.zeros_like(self.workers[0].counts)
         self.new = np.zeros(len(self.actions), np.int64)
         self.sample = Sample[int]()
         self.bad_step: tuple[str, int] | None = None
         """The first violation: the property, and the link of the step."""
         self.outcome = Outcome(exact=True, witnesses={w.name: None for w in self.program.witnesses})
+        self.outcome.levels = self.waiting.levels
         self.compile(self._compile)
         self.began = self.reported_at = time.perf_counter()
         self.prepared, self.compiled_before = self.began - began, self.code.compile_seconds
@@ -73,7 +76,7 @@ class CoveringSearch(Engine):
         out = self.outcome
         with ThreadPoolExecutor(len(self.workers)) as self.pool:
             with ending_in_order(out):
-                self._levels()
+                self._rounds()
             self._report()
             if self.options.audit and out.found_nothing:
                 with ending_in_order(out):
@@ -84,15 +87,20 @@ class CoveringSearch(Engine):
         """Let CPython check a sample. Raises AuditError if it disagrees."""
         self.outcome.sample = CoveringProbe(self).run()
 
-    def _levels(self) -> None:
-        out = self.outcome
+    def _rounds(self) -> None:
         self.offer(self.first)
-        level = self._admit()
+        self._admit(np.zeros(len(self.first), np.int64))
         self.new[:] = 0
-        while len(level):
-            out.levels.append(len(level))
-            out.depth = len(out.levels) - 1
-            level = self._next_level(level)
+        size = FIRST_PARENTS
+        while self.waiting.count and not self.bad_step:
+            self._look()
+            chosen = self.waiting.take(size)
+            entries = chosen[~self.kept.retired(chosen & loops.HALF)]
+            self.parents = entries & loops.HALF
+            steps = self._expand()
+            self._admit((entries >> 32) + 1)
+            wanted = min(max(FEWEST_STEPS, self.outcome.distinct_states // 8), MOST_STEPS)
+            size = min(2 * size, wanted, 1 + wanted * len(chosen) // (1 + steps))
 
     def _report(self) -> None:
         out = self.outcome
@@ -115,22 +123,6 @@ class CoveringSearch(Engine):
         found.cand[: len(rows)], found.cand_at[: count + 1], found.spans[1] = rows, offsets, count
         self.code.mark_initial(count, found.cand, found.cand_at, found.marks, found.meta)
         self.parents = ~np.arange(count, dtype=np.int64)
-
-    def _next_level(self, level: Words) -> Words:
-        """Expand a level, round by round. Returns the offsets of the new states."""
-        following = [level[:0]]
-        while len(level) and not self.bad_step:
-            self._look()
-            chosen, level = level[: self.round_size], level[self.round_size :]
-            self.waiting -= len(chosen)
-            self.parents = chosen[~self.kept.retired(chosen)]
-            steps = self._expand()
-            following.append(self._admit())
-            wanted = min(max(FEWEST_STEPS, self.outcome.distinct_states // 8), MOST_STEPS)
-            self.round_size = min(
-                2 * self.round_size, wanted, 1 + wanted * len(chosen) // (1 + steps)
-            )
-        return np.concatenate(following)
 
     def _side_by_side(self, work: Callable[[Worker], None]) -> None:
         here = len(self.workers) if len(self.parents) < FEW_PARENTS else 1
@@ -184,33 +176,35 @@ class CoveringSearch(Engine):
                 if worker.needs_room and worker.cursor[loops.DECIDED] == decided:
                     raise NotCompilable("a state has too many messages for the native engine")
 
-    def _admit(self) -> Words:
-        """Run and count phase 2. Returns the offsets of the new states, in the order of steps."""
+    def _admit(self, depths: Words) -> None:
+        """Run phase 2, and let the new states wait. `depths` is that of each parent's children."""
         self.decide()
         self._raise_undefined()
         fresh = [(worker, np.flatnonzero(worker.fates > 0)) for worker in self.workers]
         numbers = np.concatenate([worker.own[new] for worker, new in fresh])
-        offsets: Words = np.concatenate([worker.fates[new] for worker, new in fresh])
-        self.new += np.bincount(self.found.meta[numbers] & 255, minlength=len(self.new))
-        self.outcome.distinct_states += len(offsets)
-        self.waiting += len(offsets)
-        self._note_findings()
-        offsets = offsets[np.argsort(numbers, kind="stable")]
+        order = np.argsort(numbers, kind="stable")
+        fates = np.concatenate([worker.fates[new] for worker, new in fresh])[order]
+        origins, offsets = self.found.meta[numbers[order]], fates & loops.HALF
+        entries, urgent = depths[origins >> 40] << 32 | offsets, fates > loops.HALF
+        self.waiting.add(entries[urgent], entries[~urgent])
         self.sample.offer(len(offsets), offsets.item)
-        return offsets
+        self.new += np.bincount(origins & 255, minlength=len(self.new))
+        self.outcome.distinct_states += len(offsets)
+        self.outcome.depth = max(self.outcome.depth, int(entries.max(initial=0)) >> 32)
+        self._note_findings(depths)
 
     def _give_blocks(self) -> None:
         for worker in self.workers:
             if worker.cursor[loops.SPARE] == kernel.NONE:
                 worker.cursor[loops.SPARE] = self.kept.new_block()
 
-    def _note_findings(self) -> None:
+    def _note_findings(self, depths: Words) -> None:
         """Note the witnesses of a round, and its first violation. A step comes before a state."""
         out = self.outcome
         seen = np.bitwise_or.reduce([worker.seen for worker in self.workers])
         for name, reached in zip(out.witnesses, seen, strict=True):
             if reached and out.witnesses[name] is None:
-                out.witnesses[name] = len(out.levels)
+                out.witnesses[name] = int(depths.max())
         for worker in self.workers:
             worker.seen[:] = seen
         if found := [bad for worker in self.workers if (bad := self.bad(worker.notes))]:
@@ -254,5 +248,5 @@ class CoveringSearch(Engine):
             busiest = self.actions[int(np.argmax(self.counts[2 * len(self.actions) + 2 :]))]
             figures = out.depth, out.distinct_states, out.generated_states, out.seconds, out.memory
             self.options.progress(
-                Progress(*figures, self.waiting, busiest, estimate(out.levels, None))
+                Progress(*figures, self.waiting.count, busiest, estimate(out.levels, None))
             )
