@@ -28,7 +28,7 @@ def define(writer: Writer, head: str) -> None:
     writer.depth = 1
 
 
-def write_actions(writer: Writer, prefix: str, fairness: Fairness | None = None, translator: type[ActionTranslator] | None = None) -> None:
+def write_actions(writer: Writer, prefix: str, fairness: Fairness | None = None, translator: Callable[..., ActionTranslator] | None = None) -> None:
     """Write one function for each action, and `successors`, which calls them in order. The names begin with `prefix`.
 
     With `fairness`, they also write what the graph for liveness needs (`kernel.py`).

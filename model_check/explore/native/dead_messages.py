@@ -28,25 +28,28 @@ def tables(layout: Layout, receipts: Receipts) -> list[int]:
     found: list[int] = []
     for receipt in (r for group in receipts.values() for r in group):
         for variable, message in receipt.answers:
-            found += [names.index(variable), _code(layout, layout.slots[variable].member, message)]
+            found += [names.index(variable), answer_code(layout, layout.slots[variable].member, message)]
         found += receipt.table
     return found
 
 
-def _code(layout: Layout, type_: Type, value: Any) -> int:
+def answer_code(layout: Layout, type_: Type, value: Any) -> int:
     """The code of a message that is given by its fields' values. For a small type, this is the message's number among all values."""
     if not isinstance(type_, RecordType):
         return values(layout.protocol, type_).index(value)
-    return sum(_code(layout, t, v) << layout.field_shift(type_, name)[0] for (name, t), v in zip(type_.fields, value, strict=True))
+    return sum(answer_code(layout, t, v) << layout.field_shift(type_, name)[0] for (name, t), v in zip(type_.fields, value, strict=True))
 
 
-def write_forgetting(writer: Writer, receipts: Receipts) -> None:
-    """Write `forget(C, c, m, th, notes)`: it removes dead messages from a row, and returns the tail's new length and hash."""
+def write_forgetting(writer: Writer, receipts: Receipts, others: Receipts | None = None) -> None:
+    """Write `forget(C, c, m, th, notes)`: it removes dead messages from a row, and returns the tail's new length and hash.
+
+    Answers may also be in the `others`, whose functions `gone_VARIABLE` the caller writes.
+    """
     offset = NOTES
     for variable, group in receipts.items():
         define(writer, f"gone_{variable}(x, S, o, n, notes)")
         for receipt in group:
-            _Gone(writer, variable, receipts).write(receipt, offset)
+            _Gone(writer, variable, {**receipts, **(others or {})}).write(receipt, offset)
             offset += 2 * len(receipt.answers) + len(receipt.table)
         writer.line("return True")
     define(writer, "forget(C, c, m, th, notes)")

@@ -14,7 +14,7 @@ from contextlib import ExitStack
 from model_check.explore.native.actions import NEXT, define
 from model_check.explore.native.emitter import Writer, bits
 from model_check.explore.native.expressions import Translator
-from model_check.explore.native.layout import Slot
+from model_check.explore.native.layout import WORD_BITS, Slot
 from spec.language import ir
 from spec.language.types import OptionType, RecordType, SetType, SortType, Type, sorts_of
 
@@ -49,23 +49,47 @@ class Signatures:
         line = self.writer.line
         mentioning = [slot for slot in slots if self._mention(held_type(slot))]
         own = [s for s in slots if s.variable.keys == (self.main,) and s not in mentioning]
+        pairs = [s for s in slots if s.variable.keys == (self.main,) * 2 and s not in mentioning]
         define(self.writer, f"{name}(C, c, m, G)")
         line(f"F = np.empty({self.size}, np.uint64)")
         with self.writer.block(f"for e in range({self.size}):"):
-            line("g = np.uint64(1)")
-            for slot in own:
-                entry = self._nameless(held_type(slot), self.values.entry(NEXT, slot, ["e"]))
-                line(f"g += {entry} * {self._factor()}")
-            line("F[e] = G[e] = stir(g) | 1")
+            self._joined(own, ["e"])
+            line("F[e] = G[e] = stir(g + np.uint64(1)) | 1")
+        if pairs:
+            self._pairs(pairs)
         line("rest = np.uint64(0)")
         for slot in slots:
             if slot.form != "fields":
                 with self.values.over(members_of(slot)):
                     line(f"w = {self._factor()}")
                     line(f"rest += stir({self._hashed(slot.member, self.values.names['x'])} + w)")
-            elif slot not in own:
+            elif slot not in own and slot not in pairs:
                 self._entries(slot)
         line("return rest")
+
+    def _joined(self, slots: Sequence[Slot], keys: list[str]) -> None:
+        """Assign to `g` the entries of some maps, side by side as long as they fit."""
+        self.writer.line("g = np.uint64(0)")
+        used = 0
+        for slot in slots:
+            if used + slot.width > WORD_BITS:
+                self.writer.line("g = mix(g)")
+                used = 0
+            entry = self._nameless(held_type(slot), self.values.entry(NEXT, slot, keys))
+            self.writer.line(f"g ^= {entry} << {used}")
+            used += slot.width
+
+    def _pairs(self, slots: Sequence[Slot]) -> None:
+        """Add the entries of maps over two elements to the signatures of both."""
+        line = self.writer.line
+        # Written out, so that the places of all entries are constants.
+        for e in range(self.size):
+            line(f"w, t = stir(F[{e}]) | 1, np.uint64(0)")
+            with self.writer.block(f"for f in range({self.size}):"):
+                self._joined(slots, [str(e), "f"])
+                line("G[f] += g * w")
+                line("t += g * F[f]")
+            line(f"G[{e}] += stir(t)")
 
     def _factor(self) -> str:
         """A new odd number. Saved fingerprints depend on these numbers."""

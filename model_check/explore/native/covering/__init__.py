@@ -18,4 +18,5 @@ round with the first violation.
 - `store.py`: the memory of rows, successors and workers.
 - `loops.py`: the two phases, which the program compiles.
 - `program.py`, `steps.py`, `comparison.py`: write the program, its actions, and the test "covers".
+- `shadows.py`: finds the dead messages of a state as bit masks.
 """

@@ -3,21 +3,22 @@
 from __future__ import annotations
 
 from model_check.explore.native.actions import define
+from model_check.explore.native.covering.shadows import Shadows
 from model_check.explore.native.emitter import Writer
 from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS, Slot
 from model_check.explore.native.signatures import members_of
 from model_check.explore.native.symmetry import Orbit, symmetric_sorts
-from model_check.explore.reduction.messages import MessageReduction
 
 _PAIR = "C, c, m, S, o, n"
 
 
 class Comparison(Orbit):
-    """Writes `key_of`, `unchanged`, `same_core`, `within` and `covered`."""
+    """Writes `key_of`, `core_hash`, `same_core`, `within` and `covered`."""
 
-    def __init__(self, writer: Writer, symmetry: bool, reduction: MessageReduction) -> None:
+    def __init__(self, writer: Writer, symmetry: bool, shadows: Shadows) -> None:
         super().__init__(writer, symmetric_sorts(writer.layout) if symmetry else [])
-        self.reduction = reduction
+        self.shadows = shadows
+        self.reduction = reduction = shadows.reduction
         self.core = [slot for slot in self.slots if slot.variable.name not in reduction.sent]
         self.messages = [slot for slot in self.slots if slot.variable.name in reduction.sent]
         self.core_has_tail = any(slot.form == "tail" for slot in self.core)
@@ -51,15 +52,15 @@ class Comparison(Orbit):
         return " | ".join(words) or "0"
 
     def _equalities(self) -> None:
-        """Write `same_core`, and `unchanged` for a step from S to C, which loses no message."""
+        """Write `same_core`, and `core_hash`, a quick hash that depends on names."""
         tails = f" and only_sends({_PAIR})" if self.core_has_tail else ""
         define(self.writer, f"same_core({_PAIR})")
         self.writer.line(f"return {self._difference(self.core)} == 0{tails}")
-        define(self.writer, f"unchanged({_PAIR})")
-        self.writer.line("x = m ^ n")
-        with self.writer.block("for j in range(FIXED_WORDS):"):
-            self.writer.line("x |= C[c + j] ^ S[o + j]")
-        self.writer.line(f"return x == 0{tails}")
+        define(self.writer, "core_hash(C, c)")
+        self.writer.line("x = np.uint64(0)")
+        for word, mask in sorted(self.layout.cover({s.variable.name for s in self.core}).items()):
+            self.writer.line(f"x = stir(x + np.uint64(C[c + {word}] & {mask}))")
+        self.writer.line("return x")
 
     def _covered(self) -> None:
         """Write `covered`: whether S, which has the order `other`, covers a permutation of C."""
@@ -85,8 +86,12 @@ class Comparison(Orbit):
     def _within(self) -> None:
         """Write the test that each message of C is in S, or is dead there."""
         define(self.writer, f"within({_PAIR}, notes)")
+        masks = sorted(self.layout.cover(set(self.shadows.exact)).items())
+        missing = [f"C[c + {word}] & ~{self.shadows.shadow(word)} & {mask}" for word, mask in masks]
+        self.writer.when(f"{' | '.join(missing) or 0} != 0", "return False")
         for slot in self.messages:
-            self._bits_within(slot, "C[c + {}]")
+            if slot.variable.name not in self.shadows.exact:
+                self._bits_within(slot, renamed=False)
         self._tail_within(self.messages, renamed=False)
         self.writer.line("return True")
 
@@ -94,11 +99,10 @@ class Comparison(Orbit):
         """Write the whole test for one permutation. Messages differ most, so they come first."""
         line = self.writer.line
         define(self.writer, f"within_renamed({_PAIR}, notes, {self._arguments})")
-        line("R = np.zeros(FIXED_WORDS, np.int64)")
         for slot in reversed(self.messages):
-            self._image_of(slot)
-            self._bits_within(slot, "R[{}]")
+            self._bits_within(slot, renamed=True)
         self._tail_within(list(self.slots), renamed=True)
+        line("R = np.zeros(FIXED_WORDS, np.int64)")
         for slot in self.core:
             self._image_of(slot)
             if slot.form == "tail":
@@ -107,13 +111,17 @@ class Comparison(Orbit):
                 self.writer.when(f"{mine} != {theirs}", "return False")
         line(f"return {self._difference(self.core, 'R[{}]')} == 0")
 
-    def _bits_within(self, slot: Slot, row: str) -> None:
+    def _bits_within(self, slot: Slot, renamed: bool) -> None:
+        line = self.writer.line
         for word, mask in self.layout.cover({slot.variable.name}).items():
-            self.writer.line(f"x = ({row.format(word)} & ~S[o + {word}] & {mask}) >> {slot.shift}")
+            line(f"x = (C[c + {word}] & {mask}) >> {slot.shift}")
             with self.writer.block("while x != 0:"):
-                rank = f"(lowest_bit(x) + {(word - slot.word) * WORD_BITS})"
-                self._missing(slot, self.values.unrank(slot.member, rank))
-                self.writer.line("x &= x - 1")
+                line(f"r = lowest_bit(x) + {(word - slot.word) * WORD_BITS}")
+                line("x &= x - 1")
+                if renamed and self._moves(slot.member):
+                    line(f"r = {self._renamed_rank(slot.member, 'r')}")
+                with self.writer.block(f"if {self.shadows.test(slot, 'r')} == 0:"):
+                    self._missing(slot, self.values.unrank(slot.member, "r"))
 
     def _tail_within(self, slots: list[Slot], renamed: bool) -> None:
         line = self.writer.line
@@ -130,7 +138,7 @@ class Comparison(Orbit):
     def _missing(self, slot: Slot, member: str) -> None:
         """S lacks a member: the test fails, unless it is a dead message."""
         name = slot.variable.name
-        if name in self.reduction.receipts:
+        if name in self.reduction.receipts and name not in self.shadows.exact:
             self.writer.when(f"not gone_{name}({member}, S, o, n, notes)", "return False")
         else:
             self.writer.line("return False")

@@ -1,6 +1,6 @@
 """The two phases of a round. The program has the text of these functions, and compiles them.
 
-`kept` has the rows of all states. Two words stand before each row:
+`kept` has the rows of all states. Before each row stand its shadows (`shadows.py`), and:
 
 - its *link*: the offset of its parent << 16 | the position of the step. Initial state i has the
   parent ~i.
@@ -40,12 +40,17 @@ from model_check.explore.native.kernel import (
     expandable,
     forget,
     print_of,
-    same_rows,
     successors,
 )
-from model_check.explore.native.runtime import home, prefetch, tail_hash_of, tail_insert
+from model_check.explore.native.runtime import (
+    copy_words,
+    count_bits,
+    home,
+    prefetch,
+    tail_hash_of,
+    tail_insert,
+)
 
-HEADER = 2
 RETIRED = 1 << 32
 HALF = 0xFFFFFFFF
 # Two notes have other meanings here: the origin of a step that changes nothing, and whether only
@@ -60,8 +65,12 @@ GROWTH = 4096
 CROWD = 64
 """The most states under the key of a core. More would make the search quadratic."""
 AHEAD = 8
+SIBLINGS = 64
 
-# Placeholders for the generated functions.
+# Placeholders for the generated functions and constants.
+HEADER = 0
+core_hash: Any = None
+shade: Any = None
 key_of: Any = None
 same_core: Any = None
 within: Any = None
@@ -82,10 +91,21 @@ def note_step(kept, at, tail, rows, start, more, origin, notes, seen):
         notes[STEP_BAD], notes[STEP_PROPERTY] = origin, bad
 
 
-def mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, notes, seen):
-    """Check the steps of a state, which are the rows from `first` on, and mark them."""
-    last = ties = length = 0
-    mark = np.uint64(0)
+def has_all(rows, start, tail, other, length):
+    """Whether a row has the tail and all bits of another one with the same core."""
+    missing = tail ^ length
+    for j in range(FIXED_WORDS):
+        missing |= rows[other + j] & ~rows[start + j]
+    for j in range(FIXED_WORDS, FIXED_WORDS + min(tail, length)):
+        missing |= rows[other + j] ^ rows[start + j]
+    return missing == 0
+
+
+def mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, siblings, notes, seen):
+    """Check the steps of a state, which are the rows from `first` on, and mark them.
+
+    Several steps often lead to one core. `siblings` has the last row for each hash, plus 1.
+    """
     for k in range(first, notes[ROWS]):
         start = cand_at[k]
         more = cand_at[k + 1] - start - FIXED_WORDS
@@ -94,21 +114,28 @@ def mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, notes, seen):
             notes[IDLE] = meta[k]
             if within(cand, start, more, kept, at, tail, notes):
                 continue
-        # Neighbours often have one core: several messages tell a node the same.
-        if mark == 0 or not same_core(cand, start, more, cand, last, length):
+        spot = home(core_hash(cand, start), SIBLINGS)
+        j = siblings[spot] - 1
+        other = cand_at[max(j, first)]
+        length = cand_at[max(j, first) + 1] - other - FIXED_WORDS
+        if j < first or not same_core(cand, start, more, cand, other, length):
             note_step(kept, at, tail, cand, start, more, meta[k], notes, seen)
-            mark, ties = mark_of(cand, start, more)
-        elif same_rows(cand, start, FIXED_WORDS + more, cand, last, FIXED_WORDS + length):
+            marks[k], ties = mark_of(cand, start, more)
+        elif has_all(cand, other, length, start, more):
             continue
-        marks[k] = mark
+        else:
+            marks[k], ties = marks[j], meta[j] >> 8 & 255
+            if has_all(cand, start, more, other, length):
+                marks[j] = 0
         meta[k] |= ties << 8
-        last, length = start, more
+        siblings[spot] = k + 1
     if notes[IDLE] != NONE:
         note_step(kept, at, tail, kept, at, tail, notes[IDLE], notes, seen)
 
 
 def expand_part(parents, low, high, kept, cand, cand_at, marks, meta, notes, counts, seen):
     """Phase 1 for the parents low..high-1. The rows from `notes[ROWS]` on are this worker's."""
+    siblings = np.zeros(SIBLINGS, np.int64)
     for p in range(low, high):
         if p + 2 < high:
             prefetch_row(kept, parents[p + 2])
@@ -120,7 +147,7 @@ def expand_part(parents, low, high, kept, cand, cand_at, marks, meta, notes, cou
             notes[POSITION], notes[IDLE] = 0, NONE
             successors(kept, at, tail, np.uint64(0), p, cand, cand_at, marks, meta, notes, counts)
             notes[GENERATED] += notes[POSITION]
-            mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, notes, seen)
+            mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, siblings, notes, seen)
         if notes[FULL] != 0 or notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
             return
 
@@ -133,9 +160,9 @@ def mark_initial(count, cand, cand_at, marks, meta):
 
 
 def prefetch_row(rows, at):
-    """Ask for a row and its shape."""
-    for line in range((FIXED_WORDS + 23) // 8):
-        prefetch(rows, at - 1 + 8 * line)
+    """Ask for a row and its header."""
+    for line in range((HEADER + FIXED_WORDS + 19) // 8):
+        prefetch(rows, at - HEADER + 8 * line)
 
 
 def tail_near(rows, start, length, word, j):
@@ -171,6 +198,7 @@ def add_sent(kept, at, tail, most, sent, sent_at, notes, seen):
             there, near = tail_near(kept, at + FIXED_WORDS, tail, sent[j], near)
             if not there:
                 tail, _ = tail_insert(kept, at + FIXED_WORDS, tail, sent[j], np.uint64(0))
+        shade(kept, at, notes)
         added += 1
     notes[ROWS] = notes[WORDS] = 0
     return tail, added
@@ -200,6 +228,14 @@ def find_cover(rows, start, tail, mark, ties, kept, table, notes):
     return 0
 
 
+def shaded(kept, at):
+    """The number of bits in a state's shadows. If these are exact, its cover has as many."""
+    count = 0
+    for j in range(HEADER - 2):
+        count += count_bits(kept[at - HEADER + j])
+    return count
+
+
 def retire(at, tail, mark, ties, kept, table, notes):
     """Take the states that a new row covers out of the table. Counts these, and the others."""
     spot, order = home(mark, table.size), np.int64(mark & HALF)
@@ -208,7 +244,9 @@ def retire(at, tail, mark, ties, kept, table, notes):
         old = offset_for(table[spot], mark)
         if old != 0:
             shape = kept[old - 1]
-            if covered(kept, old, shape >> 33, kept, at, tail, notes, shape & HALF, ties, order):
+            if shaded(kept, old) <= shaded(kept, at) and covered(
+                kept, old, shape >> 33, kept, at, tail, notes, shape & HALF, ties, order
+            ):
                 kept[old - 1] = shape & ~HALF | RETIRED | at
                 table[spot] = RETIRED
                 retired += 1
@@ -312,8 +350,8 @@ def admit(
         at = take_room(cursor, FIXED_WORDS + tail + GROWTH)
         if at == 0:
             return
-        for j in range(FIXED_WORDS + tail):
-            kept[at + j] = cand[start + j]
+        copy_words(kept, at, cand, start, FIXED_WORDS + tail)
+        shade(kept, at, notes)
         kept[at - 2] = parents[meta[k] >> 40] << 16 | meta[k] >> 24 & 65535
         bad = check_state(kept, at, tail, notes, seen)
         if notes[UNDEFINED] != 0:

@@ -2,19 +2,41 @@
 
 from __future__ import annotations
 
+from functools import partial
+
+from model_check.behaviour.fairness import Fairness
 from model_check.explore.native import kernel
+from model_check.explore.native.actions import write_actions
 from model_check.explore.native.codegen import Program
 from model_check.explore.native.covering import loops
 from model_check.explore.native.covering.comparison import Comparison
+from model_check.explore.native.covering.shadows import Shadows
 from model_check.explore.native.covering.steps import CoveringAction, write_saturation
+from model_check.explore.native.dead_messages import Receipts, tables, write_forgetting
 
 
 class CoveringProgram(Program):
     """A program with the loops of `loops.py`, and the functions that these call."""
 
-    loops = (kernel, loops)
-    translator = CoveringAction
+    loops = (loops,)
 
-    def _comparison(self, symmetry: bool) -> None:
-        Comparison(self.writer, symmetry, self.reduction).write_all()
+    @property
+    def fates(self) -> list[int]:
+        """The tables of dead messages that are looked up one by one, then the masks."""
+        return [*tables(self.layout, self._one_by_one), *self.shadows.table]
+
+    @property
+    def _one_by_one(self) -> Receipts:
+        receipts = self.reduction.receipts
+        return {name: receipts[name] for name in receipts if name not in self.shadows.exact}
+
+    def _actions(self, fairness: Fairness | None) -> None:
+        self.shadows = Shadows(self.writer, self.reduction)
+        self.writer.lines.append(f"HEADER = {self.shadows.header}")
+        write_actions(self.writer, "", fairness, partial(CoveringAction, self.shadows))
+
+    def _reductions(self, symmetry: bool) -> None:
+        write_forgetting(self.writer, self._one_by_one, self.reduction.receipts)
+        self.shadows.write(kernel.NOTES + len(self.fates))
+        Comparison(self.writer, symmetry, self.shadows).write_all()
         write_saturation(self.writer, self.reduction.sent)

@@ -7,7 +7,6 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 
 import numpy as np
-from spec.language import Protocol, State
 
 from model_check.behaviour.evaluation import guarded
 from model_check.explore import memory
@@ -30,6 +29,7 @@ from model_check.explore.native.covering.store import Kept, Successors, Worker
 from model_check.explore.native.covering.waiting import Waiting
 from model_check.explore.native.engine import PROGRESS_SECONDS, Engine, Words
 from model_check.explore.reduction.covering import Link, replay
+from spec.language import Protocol, State
 
 FEWEST_STEPS, MOST_STEPS = 1 << 15, 1 << 18
 """A round has about so many steps. Small rounds retire more states before they are expanded."""
@@ -226,7 +226,7 @@ class CoveringSearch(Engine):
         path: list[Link] = []
         while (parent := link >> 16) >= 0:
             path.append(Link(self.state_of(self.kept.row(parent)), link & 65535))
-            link = int(self.kept.words[parent - loops.HEADER])
+            link = int(self.kept.words[parent - 2])
         return Violation(name, (), replay(self.program.reduction, self.first[~parent], path[::-1]))
 
     def _note_costs(self) -> None:

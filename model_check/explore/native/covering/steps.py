@@ -1,53 +1,70 @@
 """Writes the actions of a search with covering, and the saturation of a state.
 
-Most steps of a saturated state change nothing. These are counted and leave no row. An action that
-does not need the tail of its row copies it only if the step turns out to matter.
+Most steps of a saturated state change nothing. These are counted and leave no row, and the next
+step uses the same copy of the state. A message that the shadow has is not sent again.
 """
 
 from __future__ import annotations
 
 from spec.language import ir
 
+_SAME_CORE = "same_core(C, c, m, S, o, n)"
+_CHANGED = f"used | m ^ n != 0 or not {_SAME_CORE}"
+
+from model_check.behaviour.fairness import Declaration
 from model_check.explore.native.actions import NEXT, SLACK, ActionTranslator, define
+from model_check.explore.native.covering.shadows import Shadows
 from model_check.explore.native.emitter import Writer
+from model_check.explore.native.layout import WORD_BITS
 from model_check.explore.reduction.monotone import reads
 
 
 class CoveringAction(ActionTranslator):
     """Writes one action. EV counts its enabled steps after what `kernel.py` has there."""
 
-    late_tail = False
+    def __init__(
+        self, shadows: Shadows, writer: Writer, number: int, fair: Declaration | None
+    ) -> None:
+        super().__init__(writer, number, fair)
+        self.shadows = shadows
 
     def write(self, act: ir.Action) -> None:
-        """Write the body of the action's function."""
-        used = reads(*act.body) | ir.written(act)
-        self.late_tail = all(slot.variable.name not in used for slot in self.layout.tagged)
+        """Write the body. `used` is 1 if the row C is taken, or has new bits for messages."""
+        self.writer.line("k, c, m, th, used = 0, 0, n, h, 1")
         super().write(act)
 
     def _copy(self) -> None:
         if self.copied:
             return
         self.copied, self.now = True, NEXT
-        line, fixed = self.writer.line, self.layout.fixed_words
-        line("k, c, m, th = notes[ROWS], notes[WORDS], n, h")
-        full = f"k + 2 >= CO.size or c + {fixed + SLACK} + n >= C.size"
-        self.writer.when(full, "notes[FULL] = 1", "return")
-        line(f"copy_words(C, c, S, o, {fixed})")
-        if not self.late_tail:
-            line(f"copy_words(C, c + {fixed}, S, o + {fixed}, n)")
+        line = self.writer.line
+        with self.writer.block(f"if {_CHANGED}:"):
+            line("k, c, m, used = notes[ROWS], notes[WORDS], n, 0")
+            full = f"k + 2 >= CO.size or c + FIXED_WORDS + {SLACK} + n >= C.size"
+            self.writer.when(full, "notes[FULL] = 1", "return")
+            line("copy_words(C, c, S, o, FIXED_WORDS + n)")
+
+    def _Insert(self, s: ir.Insert | ir.Remove) -> None:
+        slot = self.layout.slots[s.variable]
+        if s.variable not in self.shadows.reduction.sent or slot.form == "tail":
+            super()._Insert(s)
+            return
+        rank = self.writer.local(self.rank(slot.member, self._named(s.element)))
+        self._copy()
+        with self.writer.block(f"if {self.shadows.test(slot, rank)} == 0:"):
+            word, bit = f"{slot.word} + {rank} // {WORD_BITS}", f"{rank} % {WORD_BITS}"
+            self.writer.line(f"C[c + {word}] |= 1 << ({slot.shift} + {bit})")
+            self.writer.line("used = 1")
 
     def _emit(self) -> None:
         self._copy()
-        line, fixed = self.writer.line, self.layout.fixed_words
-        pair = "C, c, 0, S, o, 0" if self.late_tail else "C, c, m, S, o, n"
+        line = self.writer.line
         line(f"EV[{2 * len(self.layout.protocol.ir.actions) + 2 + self.number}] += 1")
-        self.writer.when(f"unchanged({pair})", f"notes[IDLE] = {self._origin()}")
-        with self.writer.block(f"elif notes[SENDING] == 0 or same_core({pair}):"):
-            if self.late_tail:
-                line(f"copy_words(C, c + {fixed}, S, o + {fixed}, n)")
-            line(f"CO[k + 1] = notes[WORDS] = c + {fixed} + m")
+        self.writer.when(f"not ({_CHANGED})", f"notes[IDLE] = {self._origin()}")
+        with self.writer.block(f"elif notes[SENDING] == 0 or {_SAME_CORE}:"):
+            line("CO[k + 1] = notes[WORDS] = c + FIXED_WORDS + m")
             line(f"CM[k] = {self._origin()}")
-            line("notes[ROWS] = k + 1")
+            line("notes[ROWS], used = k + 1, 1")
         line("notes[POSITION] += 1")
 
 
