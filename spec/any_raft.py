@@ -15,7 +15,7 @@ from spec.replicated_log import Index, Term
 class AnyRaft(DeployedRaft):
     """DeployedRaft, and what other correct implementations say and do."""
 
-    default_scope = Scope(node=2, term=2, index=1, value=1)
+    default_scope = Scope(node=3, term=2, index=1, value=1)
 
     @action("{n} sends AppendEntries after entry {prev}, up to {last}, commit index {commit}")
     def send_any_entries(self, n: Node, prev: Index, last: Index, commit: Index) -> None:

@@ -117,8 +117,7 @@ class ActionTranslator(Translator):
         self.writer.line(f"k = notes[{ROWS}]")
         self.writer.line(f"c = notes[{WORDS}]")
         self.writer.when(f"k + 2 >= CO.size or c + {fixed + SLACK} + n >= C.size", f"notes[{FULL}] = 1", "return")
-        with self.writer.block(f"for j in range({fixed} + n):"):
-            self.writer.line("C[c + j] = S[o + j]")
+        self.writer.line(f"copy_words(C, c, S, o, {fixed}{' + n' if self.layout.tagged else ''})")
         self.writer.line("m = n")
         self.writer.line("th = h")
         self.now = NEXT

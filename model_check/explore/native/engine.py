@@ -66,6 +66,7 @@ class Engine:
             self.code = Compiled(self.program.source)
         self.actions = [a.name for a in protocol.ir.actions]
         self.masks = (*self._masks(), *self.program.fates)
+        self._mask_words = np.array(self.masks, np.int64)
         self.memory_limit = memory.limit_of(options.max_memory)
 
     def compile(self, loops: Callable[[], object]) -> None:
@@ -90,16 +91,16 @@ class Engine:
     def notes_of_its_own(self) -> Words:
         """New notes for a worker."""
         marks = MARK_WORDS if self.program.doubtful else 0
-        return np.zeros(kernel.REMOVED_RULES + len(self.masks) + marks, np.int64)
+        return padded(kernel.REMOVED_RULES + len(self.masks) + marks)
 
     def tries_of_its_own(self) -> Words:
         """New counts of argument tuples for a worker, with room for what `kernel.py` notes after them."""
-        return np.zeros(2 * len(self.actions) + 2, np.int64)
+        return padded(2 * len(self.actions) + 2)
 
     def clear(self, notes: Words) -> None:
         """Reset the notes before a run of the loops."""
         notes[:] = 0
-        notes[kernel.REMOVED_RULES :][: len(self.masks)] = self.masks
+        notes[kernel.REMOVED_RULES :][: len(self.masks)] = self._mask_words
         notes[[kernel.STEP_BAD, kernel.STATE_BAD]] = kernel.NONE
 
     def rows_of(self, states: Sequence[State]) -> tuple[Words, Words]:
@@ -253,6 +254,11 @@ class Batch:
         """Double the room."""
         for name, old in vars(self).items():
             setattr(self, name, doubled(old))
+
+
+def padded(size: int) -> Words:
+    """Zeros that share no line of the processor's cache with another worker's."""
+    return np.zeros(size + 32, np.int64)[16 : 16 + size]
 
 
 def doubled(array: npt.NDArray[Any]) -> npt.NDArray[Any]:

@@ -27,14 +27,17 @@ from typing import Any
 
 import numpy as np
 
-from model_check.explore.native.runtime import extra_at, holds_print, home, insert_print, print_at, put_print, shard_of, tail_hash_of
+from model_check.explore.native.runtime import copy_words, extra_at, holds_print, home, insert_print, prefetch, print_at, put_print, shard_of, tail_hash_of
 
 # Positions in `notes`. The first two count the rows of the batch and their words.
 ROWS, WORDS, POSITION, UNDEFINED, FULL, FOUND, FOUND_END, GENERATED = range(8)
 STEP_BAD, STEP_PROPERTY, STATE_BAD, STATE_PROPERTY, NEXT_PARENT, ACCEPTED, READ_AHEAD, EDGES = range(8, 16)
 REMOVED_RULES, WANTED_STATES, WANTED_STEPS, WANTED_CONSTRAINTS = range(16, 20)
 NOTES = 20
+MOSTLY_NEW = ACCEPTED
+"""Until `absorb`, this note says that several workers leave all look-ups to `claim`."""
 BATCH = 2048
+AHEAD = 256
 # The position of a step, its label and a state's number of children have 16 bits, the number of an action 8.
 MOST_SUCCESSORS = 65_535
 MOST_ACTIONS = 256
@@ -53,7 +56,7 @@ extra_of: Any = None
 only_sends: Any = None
 forget: Any = None
 truth_of: Any = None
-FIXED_WORDS = STEP_PROPERTIES = EAGER = GRAPH = WIDE = 0
+FIXED_WORDS = STEP_PROPERTIES = EAGER = GRAPH = WIDE = TAILS = 0
 
 
 def move_prints(old, low, high, new, shard, new_size):
@@ -114,12 +117,11 @@ def generate(frontier, offsets, parent, high, cand, cand_at, cand_tail, cand_met
     notes[WORDS] = 0
     while parent < high and notes[ROWS] < BATCH:
         start = offsets[parent]
-        tail = offsets[parent + 1] - start - FIXED_WORDS
+        tail = length_at(offsets, parent) - FIXED_WORDS
         if expandable(frontier, start, tail, notes):
             count_before, end_before = notes[ROWS], notes[WORDS]
             notes[POSITION] = 0
-            for j in range(actions):
-                saved[actions + j] = evaluated[j]
+            copy_words(saved, actions, evaluated, 0, actions)
             tail_hash = tail_hash_of(frontier, start + FIXED_WORDS, tail)
             successors(frontier, start, tail, tail_hash, parent, cand, cand_at, cand_tail, cand_meta, notes, evaluated)
             if notes[FULL] != 0:
@@ -135,6 +137,19 @@ def generate(frontier, offsets, parent, high, cand, cand_at, cand_tail, cand_met
             return parent
         parent += 1
     return parent
+
+
+def length_at(offsets, k):
+    """The length of row k. Without tails it is a constant, and loops over a row disappear."""
+    return offsets[k + 1] - offsets[k] if TAILS else FIXED_WORDS
+
+
+def same_states(a, a_start, a_length, b, b_start, b_length):
+    """Like `same_rows`, but with one branch for all fixed words."""
+    difference = 0
+    for j in range(FIXED_WORDS):
+        difference |= a[a_start + j] ^ b[b_start + j]
+    return difference == 0 and same_rows(a, a_start + FIXED_WORDS, a_length - FIXED_WORDS, b, b_start + FIXED_WORDS, b_length - FIXED_WORDS)
 
 
 def same_rows(a, a_start, a_length, b, b_start, b_length):
@@ -155,18 +170,18 @@ def examine(rows, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, 
     idle = NONE
     for k in range(notes[ROWS]):
         at = cand_at[k]
-        length = cand_at[k + 1] - at
+        length = length_at(cand_at, k)
         meta = cand_meta[k]
         parent = meta >> 40
-        if GRAPH and length == 0:
+        if GRAPH and cand_at[k + 1] == at:
             cand_tail[k] = np.uint64(0)
             add_edge(edges, notes, meta, cand_tail[k])
             continue
         enabled[meta & 255] += 1
         notes[GENERATED] += 1
         start = offsets[parent]
-        before = offsets[parent + 1] - start
-        same = same_rows(rows, start, before, cand, at, length)
+        before = length_at(offsets, parent)
+        same = same_states(rows, start, before, cand, at, length)
         # All steps of a state that change nothing are equal, so check only one of them.
         if STEP_PROPERTIES and not (same and idle == parent):
             bad = check_step(rows, start, before - FIXED_WORDS, cand, at, length - FIXED_WORDS, notes, seen)
@@ -193,47 +208,52 @@ def add_edge(edges, notes, meta, mark):
 
 
 def read_ahead(prints, low, high, table, shards, shard_size):
-    """Read the table at the places of some fingerprints, so that they are in the cache when they are needed.
-
-    These reads do not wait for each other, so together they are much faster than one by one. The result has no meaning. It is returned
-    because the compiler would otherwise remove the reads.
-    """
-    together = np.uint64(0)
+    """Ask for the places of some fingerprints, and for those after them. These loads do not wait for each other."""
     for k in range(low, high):
-        together ^= print_at(table, shard_of(prints[k], shards) * shard_size + home(prints[k], shard_size), WIDE)
-    return np.int64(together >> np.uint64(1))
+        place = (shard_of(prints[k], shards) * shard_size + home(prints[k], shard_size)) * (1 + 2 * WIDE)
+        prefetch(table, place)
+        prefetch(table, place + 8)
+
+
+def not_recent(cand, cand_at, cand_tail, low, high, recent, rows, marks, extras):
+    """List those of the rows low..high-1 that change the state, and that this worker has not found lately. Returns their number.
+
+    Most duplicates are found in `recent`, which fits a core's cache. The loop has no branch that is hard to predict.
+    """
+    count = 0
+    for k in range(low, high):
+        mark, extra = cand_tail[k], np.uint64(0)
+        if WIDE and mark != 0:
+            extra = extra_of(cand, cand_at[k], length_at(cand_at, k) - FIXED_WORDS)
+        spot = home(mark, recent.size // (1 + 2 * WIDE))
+        rows[count], marks[count], extras[count] = k, mark, extra
+        count += int(mark != 0) & int((print_at(recent, spot, WIDE) ^ mark) | (extra_at(recent, spot, WIDE) ^ extra) != 0)
+        put_print(recent, spot, mark, extra, WIDE)
+    return count
 
 
 def keep_unknown(cand, cand_at, cand_tail, cand_meta, found, found_at, found_print, found_meta, recent, table, shards, shard_size, notes):
-    """Copy the states of a batch that are not in the table to `found`. A single worker also enters them into the table.
-
-    Several workers enter them later, in `claim`. Until then, `recent` holds the fingerprints that this worker has found in this slice. If it
-    finds an equal state again, it drops the second one. Most duplicates are found in this way.
-    """
-    notes[READ_AHEAD] = read_ahead(cand_tail, 0, notes[ROWS], table, shards, shard_size)
-    for k in range(notes[ROWS]):
-        mark = cand_tail[k]
-        if mark == np.uint64(0):
-            continue
-        at = cand_at[k]
-        length = cand_at[k + 1] - at
-        extra = extra_of(cand, at, length - FIXED_WORDS)
-        if shards == 1:
-            known = not insert_print(table, 0, shard_size, mark, extra, WIDE)
-        else:
-            spot = home(mark, recent.size // (1 + 2 * WIDE))
-            again = print_at(recent, spot, WIDE) == mark and extra_at(recent, spot, WIDE) == extra
-            known = again or holds_print(table, shard_of(mark, shards), shard_size, mark, extra, WIDE)
-            put_print(recent, spot, mark, extra, WIDE)
-        if not known:
-            number, end = notes[FOUND], notes[FOUND_END]
-            for j in range(length):
-                found[end + j] = cand[at + j]
-            found_at[number + 1] = end + length
-            put_print(found_print, number, mark, extra, WIDE)
-            found_meta[number] = cand_meta[k]
-            notes[FOUND] = number + 1
-            notes[FOUND_END] = end + length
+    """Copy the states of a batch that may be new to `found`. A single worker also enters them into the table; several do that in `claim`."""
+    rows, marks, extras = np.empty(AHEAD, np.int64), np.empty(AHEAD, np.uint64), np.empty(AHEAD, np.uint64)
+    looks = shards == 1 or notes[MOSTLY_NEW] == 0
+    for low in range(0, notes[ROWS], AHEAD):
+        count = not_recent(cand, cand_at, cand_tail, low, min(low + AHEAD, notes[ROWS]), recent, rows, marks, extras)
+        if looks:
+            read_ahead(marks, 0, count, table, shards, shard_size)
+        for i in range(count):
+            k, mark, extra = rows[i], marks[i], extras[i]
+            if shards == 1:
+                known = not insert_print(table, 0, shard_size, mark, extra, WIDE)
+            else:
+                known = looks and holds_print(table, shard_of(mark, shards), shard_size, mark, extra, WIDE)
+            if not known:
+                number, end, length = notes[FOUND], notes[FOUND_END], length_at(cand_at, k)
+                copy_words(found, end, cand, cand_at[k], length)
+                found_at[number + 1] = end + length
+                put_print(found_print, number, mark, extra, WIDE)
+                found_meta[number] = cand_meta[k]
+                notes[FOUND] = number + 1
+                notes[FOUND_END] = end + length
 
 
 def expand(
@@ -271,7 +291,7 @@ def claim(found_print, accepted, count, table, shard, shards, shard_size, own, o
     """
     low = 0
     while low < count:
-        high = min(count, low + own.size)
+        high = min(count, low + AHEAD)
         # Collect them without a branch, because the processor would mispredict it half the time.
         mine = 0
         for k in range(low, high):
@@ -279,9 +299,12 @@ def claim(found_print, accepted, count, table, shard, shards, shard_size, own, o
             mark = print_at(found_print, k, WIDE)
             own_print[mine] = mark
             mine += np.int64(shard_of(mark, shards) == shard)
-        notes[READ_AHEAD] = read_ahead(own_print, 0, mine, table, shards, shard_size)
+        read_ahead(own_print, 0, mine, table, shards, shard_size)
         for j in range(mine):
-            accepted[own[j]] = insert_print(table, shard, shard_size, own_print[j], extra_at(found_print, own[j], WIDE), WIDE)
+            new = insert_print(table, shard, shard_size, own_print[j], extra_at(found_print, own[j], WIDE), WIDE)
+            # Write seldom: all workers share these lines of the cache.
+            if accepted[own[j]] != new:
+                accepted[own[j]] = new
         low = high
 
 
@@ -291,7 +314,7 @@ def absorb(found, found_at, found_meta, accepted, count, low, children, position
     for k in range(count):
         if accepted[k]:
             start = found_at[k]
-            length = found_at[k + 1] - start
+            length = length_at(found_at, k)
             end = found_at[kept]
             if end != start:
                 for j in range(length):

@@ -61,7 +61,7 @@ class Signatures:
         for slot in slots:
             if slot.form != "fields":
                 with self.values.over(members_of(slot)):
-                    line(f"w = {self._factor()}")
+                    line(f"w = {self.factor()}")
                     line(f"rest += stir({self._hashed(slot.member, self.values.names['x'])} + w)")
             elif slot not in own and slot not in pairs:
                 self._entries(slot)
@@ -91,7 +91,7 @@ class Signatures:
                 line("t += g * F[f]")
             line(f"G[{e}] += stir(t)")
 
-    def _factor(self) -> str:
+    def factor(self) -> str:
         """A new odd number. Saved fingerprints depend on these numbers."""
         self.factors += 1
         digest = hashlib.sha256(str(self.factors).encode()).hexdigest()
@@ -143,8 +143,8 @@ class Signatures:
         for shift, part in self.layout.parts(type_):
             if inner := self._mention(part):
                 field = bits("x", shift, self.layout.width(part))
-                hashed = f"{inner}({field}, w * {self._factor()}, F, G)"
-                body.append(f"t = (t ^ {hashed}) * {self._factor()}")
+                hashed = f"{inner}({field}, w * {self.factor()}, F, G)"
+                body.append(f"t = (t ^ {hashed}) * {self.factor()}")
         return [*body, "return t"]
 
     def _entries(self, slot: Slot) -> None:
@@ -152,7 +152,7 @@ class Signatures:
         line = self.writer.line
         keys = {f"k{i}": sort for i, sort in enumerate(slot.variable.keys)}
         owners = [key for key, sort in keys.items() if sort == self.main]
-        weights = [self._factor()]
+        weights = [self.factor()]
         with ExitStack() as loops:
             for key, sort in keys.items():
                 head = f"for {key} in range({self.layout.size(sort)}):"
@@ -160,11 +160,11 @@ class Signatures:
                 if key in owners:
                     weights.append(f"F[{key}]")
                 elif sort not in self.sorts:
-                    weights.append(f"(mix(np.uint64({key}) + {self._factor()}) | 1)")
+                    weights.append(f"(mix(np.uint64({key}) + {self.factor()}) | 1)")
             line(f"w = {' * '.join(weights)}")
             entry = self.values.entry(NEXT, slot, list(keys))
             line(f"g = w * {self._hashed(held_type(slot), entry)}")
             for key in owners:
-                line(f"G[{key}] += g * {self._factor()}")
+                line(f"G[{key}] += g * {self.factor()}")
             if not owners:
                 line("rest += stir(g)")

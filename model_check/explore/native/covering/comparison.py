@@ -72,7 +72,7 @@ class Comparison(Orbit):
             return
         line(f"p0 = np.empty({self.signatures.size}, np.int64)")
         with self.writer.block("while order != NO_ORDER:"):
-            with self._other_sorts():
+            with self.other_sorts():
                 others = "".join(f" and i{i} == 0" for i in range(1, len(self.sorts)))
                 with self.writer.block(f"if order == other{others}:"):
                     self.writer.when(plain, "return True")
@@ -129,7 +129,7 @@ class Comparison(Orbit):
         for slot in (slot for slot in self.layout.tagged if slot in slots):
             with self.values.over(members_of(slot)):
                 member = self.values.names["x"]
-                line(f"y = {self._permuted(slot.member, member) if renamed else member}")
+                line(f"y = {self.permuted(slot.member, member) if renamed else member}")
                 word = f"{slot.tag << TAG_SHIFT} | y"
                 line(f"there, near = tail_near(S, o + FIXED_WORDS, n, {word}, near)")
                 with self.writer.block("if not there:"):

@@ -64,7 +64,7 @@ GROWTH = 4096
 """The most words that saturation adds to a row. Further messages are sent by ordinary steps."""
 CROWD = 64
 """The most states under the key of a core. More would make the search quadratic."""
-AHEAD = 8
+AHEAD = 32
 SIBLINGS = 64
 
 # Placeholders for the generated functions and constants.
@@ -318,15 +318,16 @@ def collect_own(marks, spans, mine, own):
     return count
 
 
-def look_ahead(i, count, own, kept, table, cand, cand_at, marks):
+def look_ahead(first, count, own, kept, table, marks):
     """Ask for the memory that later successors need: first their places, then the rows there."""
-    if i + 2 * AHEAD < count:
-        prefetch(table, home(marks[own[i + 2 * AHEAD]], table.size))
-        k = own[i + AHEAD]
-        prefetch_row(cand, cand_at[k])
-        spot = home(marks[k], table.size)
-        for j in range(3):
-            prefetch_row(kept, offset_for(table[(spot + j) & (table.size - 1)], marks[k]))
+    for i in range(first + 2 * AHEAD, min(count, first + 3 * AHEAD)):
+        prefetch(table, home(marks[own[i]], table.size))
+    for i in range(first + AHEAD, min(count, first + 2 * AHEAD)):
+        mark = marks[own[i]]
+        spot = home(mark, table.size)
+        while table[spot] != 0:
+            prefetch_row(kept, offset_for(table[spot], mark))
+            spot = (spot + 1) & (table.size - 1)
 
 
 def admit(
@@ -339,7 +340,9 @@ def admit(
     the number of states that it retires << 32 | its offset.
     """
     for i in range(cursor[DECIDED], cursor[OWNED]):
-        look_ahead(i, cursor[OWNED], own, kept, table, cand, cand_at, marks)
+        if i % AHEAD == 0:
+            look_ahead(i, cursor[OWNED], own, kept, table, marks)
+        prefetch_row(cand, cand_at[own[min(i + 4, cursor[OWNED] - 1)]] + HEADER)
         k = own[i]
         start, ties = cand_at[k], meta[k] >> 8 & 255
         tail = cand_at[k + 1] - start - FIXED_WORDS

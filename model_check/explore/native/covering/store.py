@@ -7,7 +7,7 @@ import numpy as np
 from model_check.explore.contract import Stopped
 from model_check.explore.native import kernel
 from model_check.explore.native.covering import loops
-from model_check.explore.native.engine import PIECE, Batch, Engine, Places, Prints, Words
+from model_check.explore.native.engine import PIECE, Batch, Engine, Places, Prints, Words, padded
 
 
 class Kept:
@@ -75,14 +75,14 @@ class Worker:
         self.code, self.number = engine.code, number
         self.mine = np.arange(256) % workers == number
         self.table: Prints = Places(1 << 12).prints
-        self.cursor = _padded(loops.DECIDED + 1)
+        self.cursor = padded(loops.DECIDED + 1)
         self.cursor[loops.SPARE] = kernel.NONE
         self.notes = engine.notes_of_its_own()
         engine.clear(self.notes)
         self.cleared = self.notes[: kernel.REMOVED_RULES].copy()
         actions = len(engine.actions)
-        self.counts, self.unused = _padded(3 * actions + 2), _padded(3 * actions + 2)
-        self.sends, self.seen = _padded(actions), _padded(len(engine.program.witnesses))
+        self.counts, self.unused = padded(3 * actions + 2), padded(3 * actions + 2)
+        self.sends, self.seen = padded(actions), padded(len(engine.program.witnesses))
         self.sent = Batch(1 << 18, 1 << 12)
         self.own = self.fates = np.zeros(0, np.int64)
 
@@ -132,8 +132,3 @@ class Worker:
         """Whether phase 2 has stopped at the end of the blocks."""
         unfinished = self.cursor[loops.DECIDED] < self.cursor[loops.OWNED]
         return bool(unfinished and not self.notes[kernel.UNDEFINED])
-
-
-def _padded(size: int) -> Words:
-    """Zeros that share no line of the processor's cache with another worker's."""
-    return np.zeros(size + 32, np.int64)[16 : 16 + size]
