@@ -14,6 +14,7 @@ import click
 
 from ionian.cli.clashes import without_clashes
 from ionian.cli.files import result_options, together, write_counterexample, write_json
+from ionian.cli.long_search import former_defaults
 from ionian.report.check import console, print_next
 from model_check.behaviour import itf
 from model_check.behaviour.interrupts import report
@@ -104,6 +105,9 @@ class SpecCommand(click.Command):
 
     def invoke(self, ctx: click.Context) -> Any:
         """Build the protocol, and run the command on it."""
+        for name, former in former_defaults(ctx.params.get("resume")).items():
+            if name in ctx.params and ctx.params[name] is None:
+                ctx.params[name] = former
         names = {str(p.name) for p in ctx.meta["scope_options"]}
         sizes = {n.removeprefix("scope_"): ctx.params.pop(n) for n in names}
         ctx.params["protocol"] = build(ctx.params.pop("spec"), sizes, ctx.params.pop("without"), ctx.params.pop("quorum_texts"))
@@ -150,7 +154,7 @@ search_options = together(
     engine_option,
     click.option("--symmetry/--no-symmetry", default=None, help="Treat states that differ only in the names of nodes or values as one."),
     click.option("--eager/--no-eager", default=None, help="Partial-order reduction: first take steps that only send, and drop dead messages."),
-    click.option("--cover/--no-cover", default=None, help="Covering: leave out states that only lack messages."),
+    click.option("--cover/--no-cover", default=None, help="Covering: leave out states that only lack messages (default: on with --eager)."),
     workers_option,
     click.option("--max-memory", callback=byte_size, metavar="SIZE", help="Stop when this process needs more, e.g. 4GB; else at 80 % of the memory."),
     click.option("--max-depth", type=click.IntRange(min=0), default=None, help="Explore at most this many steps from the start."),
@@ -173,7 +177,7 @@ def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
     eager = cover or eager
     if eager is None:
         eager = "eager" in protocol.default_reductions and asked["max_depth"] is None
-    return asked | {"symmetry": symmetry, "eager": eager, "cover": bool(cover)}
+    return asked | {"symmetry": symmetry, "eager": eager, "cover": eager if cover is None else cover}
 
 
 def after_counterexample(html_file: Path | None) -> str:

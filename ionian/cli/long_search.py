@@ -29,6 +29,17 @@ def save_of(save: Path | None, resume: Path | None) -> Save | None:
     return Save(folder, resume=resume is not None) if folder else None
 
 
+def former_defaults(resume: Path | None) -> dict[str, object]:
+    """The scope and the reductions of a folder from an earlier release, whose defaults may have been others."""
+    if resume is None:
+        return {}
+    from model_check.explore.native.upgrade import asked_formerly  # noqa: PLC0415  # only native runs need LLVM
+
+    asked = asked_formerly(Save(resume))
+    sizes = {f"scope_{name}": size for name, size in asked.get("scope", {}).items()}
+    return sizes | {name: asked.get(name) for name in ("symmetry", "eager")}
+
+
 def going_on(saved: Save) -> str:
     """The command that goes on with this search. If it ended before it had written anything, that is the same command."""
     context = click.get_current_context()

@@ -56,7 +56,7 @@ def progress_line(now: Progress) -> Text:
         f"frontier {number(now.frontier)}  {now.seconds:.0f} s"
         + (f"  memory {in_bytes(now.memory)}" if now.memory else "")
         + (f"  busiest action {now.busiest_action}" if now.busiest_action else "")
-        + (f"\nexpecting {_costs(now.expected, now.seconds / now.distinct_states)}" if now.expected else ""),
+        + (f"\nexpecting {_costs(now.expected, now.seconds / now.distinct_states, now.cover)}" if now.expected else ""),
         style="dim",
     )
 
@@ -66,12 +66,14 @@ def expectation(result: Result) -> str:
     expected = estimate(result.levels, result.bounds.max_depth)
     if expected is None:
         return "estimate: too early to say how many states there are"
-    return f"estimate: {_costs(expected, result.seconds / result.distinct_states)}"
+    return f"estimate: {_costs(expected, result.seconds / result.distinct_states, result.cover)}"
 
 
-def _costs(expected: tuple[int, int], seconds: float) -> str:
+def _costs(expected: tuple[int, int], seconds: float, cover: bool) -> str:
     """States, time and disk of a whole search, if each state takes some seconds."""
     times = " to ".join(_long(count * seconds) for count in expected)
+    if cover:  # a saved search has no covering, and many more states
+        return f"{_range(expected)} states in all, {times}"
     disk = " to ".join(in_bytes(count * DISK_BYTES) for count in expected)
     return f"{_range(expected)} states in all, {times}; --save needs {disk} of disk"
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import functools
+import os
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -16,7 +18,12 @@ _SHARE = 0.8
 
 def held() -> int:
     """The memory of this process, in bytes: the search, Python and the compiler."""
-    return int(psutil.Process().memory_info().rss)
+    return int(_process(os.getpid()).memory_info().rss)
+
+
+@functools.cache
+def _process(number: int) -> psutil.Process:
+    return psutil.Process(number)
 
 
 def limit_of(max_memory: int | None) -> int:

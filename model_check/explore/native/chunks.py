@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import uuid
 import weakref
+from concurrent.futures import Executor
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -118,25 +119,35 @@ def _offsets(lengths: Words) -> Words:
     return np.concatenate([[0], np.cumsum(lengths, dtype=np.int64)])
 
 
-def coalesced(chunks: list[Chunk | Spilled]) -> list[Chunk | Spilled]:
+def coalesced(chunks: list[Chunk | Spilled], pool: Executor | None = None) -> list[Chunk | Spilled]:
     """The same states in fewer chunks, taken out of the list.
 
-    Neighbours are joined up to about half a slice, so no round is nearly empty, and few rows are copied.
+    Neighbours are joined up to about half a slice, so no round is nearly empty, and few rows are copied. The threads of a `pool` copy side
+    by side, up to a whole slice.
     """
     chunks.reverse()
-    found: list[Chunk | Spilled] = []
+    groups: list[list[Chunk] | Spilled] = []
     while chunks:
         first = chunks.pop()
         if isinstance(first, Spilled):
-            found.append(first)
+            groups.append(first)
             continue
-        group, room = [first], SLICE // 2 - first.count
+        group, room = [first], (SLICE if pool else SLICE // 2) - first.count
         while chunks and isinstance(following := chunks[-1], Chunk) and following.count <= room:
             room -= following.count
             group.append(following)
             chunks.pop()
-        found.append(first if len(group) == 1 else joined(group))
-    return found
+        groups.append(group)
+    return list(pool.map(_as_one, groups) if pool and groups[1:] else map(_as_one, groups))
+
+
+def _as_one(group: list[Chunk] | Spilled) -> Chunk | Spilled:
+    """One chunk for a group. The group is emptied, to free its memory."""
+    if isinstance(group, Spilled):
+        return group
+    whole = group[0] if len(group) == 1 else joined(group)
+    group.clear()
+    return whole
 
 
 def joined(chunks: list[Chunk]) -> Chunk:

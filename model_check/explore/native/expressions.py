@@ -9,11 +9,13 @@ from contextlib import AbstractContextManager, contextmanager
 from model_check.explore.native.emitter import bits, identifier
 from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS
 from model_check.explore.native.ranges import beyond_scope
-from model_check.explore.native.rewrites import ByField, by_field, negation
+from model_check.explore.native.rewrites import ByField, as_quorum_test, by_field, negation
 from model_check.explore.native.values import Values
 from spec.language import ir
 from spec.language.types import BOOL, BoolType, RecordType, SetType, Type
 
+_MOST_VOTERS = 8
+"""With more, a table of all sets of voters takes too long to make."""
 _Loop = Callable[[str], AbstractContextManager[None]]
 """Opens a loop with a head: `Writer.loop` within an action's body, `Writer.block` for its parameters."""
 
@@ -46,6 +48,8 @@ class Translator(Values):
     # --- quantifiers
 
     def _Quantifier(self, e: ir.Quantifier) -> str:
+        if (test := as_quorum_test(e)) and self.layout.size(test.sort) <= _MOST_VOTERS:
+            return self.value(test)
         if e.operator == "all":
             # As "not any not": so there is only one form to translate and to make fast.
             negated = ir.Quantifier(type=BOOL, operator="any", binders=e.binders, body=negation(e.body), place=e.place)

@@ -23,8 +23,8 @@ from model_check.explore import memory
 from model_check.explore.contract import Options, Outcome, Save, ending_in_order
 from model_check.explore.native.chunks import Chunk, Spilled
 from model_check.explore.native.late import LateExplorer, digest
-from model_check.explore.native.saved import Checkpoints, Draft, File, format_of
-from model_check.explore.native.upgrade import OLD_FORMAT, OtherSpec, Upgrade
+from model_check.explore.native.saved import Checkpoints, Draft, File
+from model_check.explore.native.upgrade import OtherSpec, Upgrade, asked_formerly
 from model_check.explore.native.visited import SIEVE_BYTES, Visited
 from model_check.explore.spec_digest import spec_digest
 from spec.language import IonianError, Protocol
@@ -85,7 +85,7 @@ class Resumable(LateExplorer):
 
     def _open(self, save: Save) -> Checkpoints:
         """Lock the folder. The search of an old folder goes on in a new one within it."""
-        if save.resume and format_of(save) == OLD_FORMAT:
+        if save.resume and asked_formerly(save):
             self.upgrade = Upgrade(save, self._asked())
             self._refuse_lower_limit(save, self.upgrade.depth)
             save = self.upgrade.save

@@ -6,7 +6,7 @@ from dataclasses import dataclass, fields, replace
 from typing import Any
 
 from spec.language import ir
-from spec.language.types import BOOL, RecordType
+from spec.language.types import BOOL, RecordType, SetType
 
 
 @dataclass(frozen=True)
@@ -51,6 +51,26 @@ def by_field(binder: ir.Binder, body: ir.Expr) -> ByField | None:
         given.append(found)
         tests.pop(0)
     return ByField(replace(binder, filters=()), tuple(given), tuple(tests)) if given else None
+
+
+def as_quorum_test(e: ir.Quantifier) -> ir.IsQuorum | None:
+    """`any(all(test for a in q) for q in quorums(A))` as `is_quorum({a for a in A if test})`.
+
+    This evaluates the test once for each element. None for another formula, or if the test may fail.
+    """
+    match e.operator, e.binders, e.body:
+        case (
+            "any",
+            (ir.Binder(name=quorum, domain=ir.QuorumDomain(sort=sort), filters=()),),
+            ir.Quantifier(operator="all", binders=(ir.Binder(filters=()) as member,), body=test),
+        ):
+            over_quorum = member.domain == ir.SetDomain(ir.Name(type=SetType(sort), name=quorum))
+            if over_quorum and _total(test, quorum):
+                binder = ir.Binder(member.name, sort, ir.SortDomain(sort), (test,))
+                element = ir.Name(type=sort, name=member.name)
+                members = ir.SetComprehension(type=SetType(sort), element=element, binders=(binder,))
+                return ir.IsQuorum(type=BOOL, members=members, sort=sort)
+    return None
 
 
 def _conjuncts(e: ir.Expr) -> list[ir.Expr]:

@@ -11,12 +11,19 @@ from __future__ import annotations
 from collections.abc import Mapping
 from contextlib import closing
 from dataclasses import replace
+from typing import Any
 
 from model_check.explore.contract import Outcome, Save
-from model_check.explore.native.saved import FORMAT, Checkpoints
+from model_check.explore.native.saved import FORMAT, Checkpoints, asked_of
 from spec.language import IonianError
 
 OLD_FORMAT = 2
+
+
+def asked_formerly(save: Save) -> dict[str, Any]:
+    """The JSON that describes the search of an old folder; empty for any other folder."""
+    asked = asked_of(save)
+    return asked if asked.get("format") == OLD_FORMAT else {}
 
 
 class Upgrade:

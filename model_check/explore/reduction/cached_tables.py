@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import ast
 import json
+import time
+import zlib
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import TypedDict
@@ -14,6 +16,9 @@ from model_check.explore.reduction.dead_messages import Receipt, receipts
 from model_check.explore.spec_digest import spec_digest
 from spec.language import Protocol, ir
 from spec.language.types import Type, closure
+
+WORTH_KEEPING = 0.1
+"""Tables that take fewer seconds are made again."""
 
 
 class _Stored(TypedDict):
@@ -36,7 +41,10 @@ def cached_receipts(protocol: Protocol, messages: frozenset[str]) -> dict[str, t
         types = {spec_digest(type_): type_ for type_ in used}
         groups = json.loads(text).items()
         return {name: tuple(_loaded(name, r, types) for r in group) for name, group in groups}
+    began = time.process_time()
     found = receipts(protocol, messages)
+    if time.process_time() - began < WORTH_KEEPING:
+        return found
     stored = {name: list(map(_stored, group)) for name, group in found.items()}
     # A set within an answer has no literal. Such tables are rare, and are made again.
     if not any("frozenset" in receipt["answers"] for group in stored.values() for receipt in group):
@@ -47,7 +55,8 @@ def cached_receipts(protocol: Protocol, messages: frozenset[str]) -> dict[str, t
 def _description(protocol: Protocol, messages: frozenset[str]) -> str:
     """All that the tables depend on: the actions, the scope, the rules, and the analysis itself."""
     folders = (Path(__file__).parent, Path(ir.__file__).parent)
-    analysis = [file.read_bytes() for folder in folders for file in sorted(folder.glob("*.py"))]
+    files = sorted(file for folder in folders for file in folder.glob("*.py"))
+    analysis = [zlib.crc32(file.read_bytes()) for file in files]
     asked = sorted(protocol.scope.sizes.items()), sorted(protocol.without), sorted(messages)
     spec = protocol.ir
     return "dead messages " + spec_digest(spec.sorts, spec.variables, spec.actions, asked, analysis)

@@ -248,5 +248,5 @@ class CoveringSearch(Engine):
             busiest = self.actions[int(np.argmax(self.counts[2 * len(self.actions) + 2 :]))]
             figures = out.depth, out.distinct_states, out.generated_states, out.seconds, out.memory
             self.options.progress(
-                Progress(*figures, self.waiting.count, busiest, estimate(out.levels, None))
+                Progress(*figures, self.waiting.count, busiest, estimate(out.levels, None), True)
             )

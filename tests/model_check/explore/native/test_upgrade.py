@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 from search_modes import answer, in_parts
 
+from ionian.cli.main import run
 from model_check.explore.contract import Options, Save
 from model_check.explore.native import explore
 from spec.language import IonianError
@@ -42,3 +43,11 @@ def test_comments_may_change_and_meanings_may_not(load_spec, tmp_path):
             explore(load_spec(TEXT.replace(*change)).Counter(), options(folder))
     reworded = load_spec("# moved\n" + TEXT.replace("Node n counts", "One more")).Counter()
     assert explore(reworded, options(folder)).distinct_states == 20
+
+
+def test_an_old_folder_keeps_the_defaults_of_its_time(tmp_path, capsys):
+    spec, folder = tmp_path / "wider_counter.py", shutil.copytree(OLD / "halfway", tmp_path / "old")
+    spec.write_text(TEXT.replace("node=3", "node=4"), encoding="utf-8")
+    assert run(["check", str(spec), "--resume", str(folder), "--nodes", "4"]) == 2
+    assert run(["check", str(spec), "--resume", str(folder)]) == 0
+    assert "20 states" in capsys.readouterr().out
