@@ -3,6 +3,7 @@
 Modules:
 
 - `__main__.py`, `explorers.py`: exploring with Ionian, Spin and TLC.
+- `against_release.py`: searches beside those of an earlier release.
 - `implementation.py`: the cores in `impl/`, and linearizability.
 - `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for `implementation.py`.
 - `throughput.py`: simulation, refinement and traces.

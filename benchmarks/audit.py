@@ -9,6 +9,7 @@ from typing import ParamSpec
 
 from model_check.behaviour.specs import find_protocol
 from model_check.explore import check
+from model_check.explore.native.covering.search import CoveringSearch
 from model_check.explore.native.explorer import Explorer
 from model_check.explore.native.state_graph import GraphExplorer
 from spec.language import Protocol
@@ -16,7 +17,7 @@ from spec.language import Protocol
 P = ParamSpec("P")
 EXAMPLES = sorted((Path(__file__).parents[1] / "examples" / "protocols").glob("*.py"))
 SHORT = ["voting", "paxos", "raft", "proposers", "elections", *map(str, EXAMPLES)]
-LONG = {"paxos": {"ballot": 4}, "raft": {"term": 3, "index": 1}}
+LONG = {"paxos": {"ballot": 4}, "raft": {"node": 5, "index": 1}}
 
 
 class Stopwatch:
@@ -40,7 +41,8 @@ def measure(protocol: Protocol, audit: Stopwatch) -> None:
     """Print one row."""
     audit.seconds = 0.0
     began = time.process_time()
-    result = check.check(protocol, **dict.fromkeys(protocol.default_reductions, True))
+    reductions = dict.fromkeys(protocol.default_reductions, True)
+    result = check.check(protocol, cover="eager" in reductions, **reductions)
     search = time.process_time() - began - audit.seconds
     print(
         f"{protocol.ir.name:20} {result.distinct_states:>11,} states in {search:5.2f} s; "
@@ -53,6 +55,7 @@ def main() -> None:
     audit = Stopwatch()
     Explorer.audit = audit.around(Explorer.audit)
     GraphExplorer.audit = audit.around(GraphExplorer.audit)
+    CoveringSearch.audit = audit.around(CoveringSearch.audit)
     check.audit_search = audit.around(check.audit_search)
     for name in SHORT:
         measure(find_protocol(name)(), audit)

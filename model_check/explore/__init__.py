@@ -6,7 +6,8 @@ the two differ. `native` compiles the spec: fast, and used unless asked otherwis
 **The contract** (`contract.py`). Both search breadth-first in the same order: the initial states in order, then each state's
 steps in the order of `Protocol.successors`. Both count the same things, and report the first violation in this order, after its
 level is finished. So every figure of a run (counts, depth, coverage, witnesses, the counterexample) is the same in both, for
-any number of workers. Tests compare them on the shipped protocols and on random ones.
+any number of workers. Tests compare them on the shipped protocols and on random ones. A search with covering has its own
+order, and only the native explorer has it (`native/covering`).
 
 **Verdicts.** VIOLATED rests on CPython alone, which replays every counterexample. HOLDS rests on the explorer: on the generated
 code, and on no two states sharing a 64-bit fingerprint. The probability of a collision is at most (distinct states)² / 2⁶⁵. Searches
@@ -35,6 +36,7 @@ Also in this folder:
 - `cross_check.py`: the short search by CPython before a solver's green verdict.
 - `parts/`: one search on many machines.
 - `memory.py`, `estimate.py`: the limit of memory, and the expected number of states.
+- `cache.py`: machine code and tables on disk (`behaviour/cache_folder.py` says where).
 - `spec_digest.py`: names a spec in saved searches and in the cache.
 - `gaps.py`: what a search never reached.
 - `distinct_values.py`: makes counterexamples easier to read.

@@ -76,7 +76,7 @@ def ionian(tmp_path: Path):
         program = [sys.executable, "-m", "ionian", *shlex.split(command)[1:]]
         done = subprocess.run(program, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
         # On a slow machine a run says every 30 seconds how far it is.
-        assert [line for line in done.stderr.splitlines() if not re.search(r"( so far|/s|busiest action \w+| of disk)$", line)] == []
+        assert [line for line in done.stderr.splitlines() if not re.search(r"( so far|/s|busiest action \w+| of disk| in all, .*)$", line)] == []
         return done.returncode, done.stdout
 
     return run

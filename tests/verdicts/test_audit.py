@@ -129,7 +129,8 @@ def test_a_message_that_disables_a_step(monkeypatch, caught, changed):
     )
     for module in (messages, importlib.import_module("model_check.explore.check")):
         monkeypatch.setattr(module, "message_sets", lambda _, o: frozenset(["resets"] * o.eager))
-    caught(f"check {path} --eager", 1, "first changes `give_up`")
+    caught(f"check {path} --eager --no-cover", 1, "first changes `give_up`")
+    caught(f"check {path} --eager", 1, "cannot do `give_up`")
 
 
 @pytest.mark.parametrize("options", ["", "--symmetry", "--save {}/search"])
@@ -139,7 +140,7 @@ def test_fingerprints_that_merge_states(options, miscompile, caught, tmp_path):
 
 
 def test_a_state_that_is_lost(miscompile, caught):
-    miscompile("mark = cand_tail[k]\n", "mark = cand_tail[k] * np.uint64(cand_meta[k] >> 40 == 0)\n")
+    miscompile("marks[i], extras[i]\n", "marks[i], extras[i]\n            if cand_meta[k] >> 40: continue\n")
     caught(PAXOS, 4, "has lost a successor")
 
 

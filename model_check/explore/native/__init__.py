@@ -30,14 +30,13 @@ but check every state and step that they visit. So a collision can only make the
   Constraints are compiled only if named.
 - Each worker remembers what it found in a slice. Two thirds of the duplicates came from one worker: for Paxos with 4 ballots,
   8.6 million fingerprints are claimed instead of 24.4 million.
-- The table is larger than the caches, so the places for a batch of fingerprints are read before the first is decided on.
-  Expanding takes 8 % less processor time, claiming 35 %.
+- The table is larger than the caches, so the places for a batch of fingerprints are fetched before the first is decided on.
 - Places in the table rise with the fingerprint. So growing is one sweep through memory, and a large table can grow by a
   quarter.
 - Steps that change nothing are checked once a state and never looked up. If messages never disappear, most steps are of this
   kind.
-- Symmetry takes the least fingerprint among a state's permutations. Only permutations that sort the elements' signatures
-  compete. The least one is hashed once more: it is near 0, and the table would fill up at one end.
+- Symmetry takes the least fingerprint among a state's permutations. It sorts the elements by signatures, and permutes only
+  ties. The least one is hashed once more: it is near 0, and the table would fill up at one end.
 
 **So that it compiles soon**
 - `lowering.py` writes LLVM's code straight from the program's syntax tree. The plain alternative is Numba. For Paxos it took 6.9 s
@@ -59,8 +58,10 @@ Also in this folder:
 - `ranges.py`: shows that no number overflows, and that no index lies beyond a table.
 - `doubtful_ends.py`: the states in which CPython tells a deadlock from an end of the scope.
 - `symmetry.py`, `dead_messages.py`, `refinement.py`: write the code for reductions and mappings.
+- `signatures.py`, `orders.py`, `separable.py`: the parts of symmetry.
+- `covering/`: the search with covering, which has its own loops.
 - `runtime.py`, `engine.py`, `chunks.py`: hashing, the table of fingerprints, and the stored states.
-- `cache.py`: machine code on disk (`behaviour/cache_folder.py` says where).
+- `cache.py`: another name of `explore/cache.py`.
 - `saved.py`, `upgrade.py`, `visited.py`, `late.py`, `wide_kernel.py`: searches on disk or on many machines.
 - `random_walks.py`, `walk_kernel.py`, `audited_walks.py`: random walks, and the sample for their audit.
 - `state_graph.py`: the graph for liveness.

@@ -5,7 +5,7 @@ The text of these functions is added to the generated functions `successors`, `c
 `enter` enters the first states. Then each slice of the frontier goes through three phases, each run
 by all workers:
 
-1. `expand`: each worker generates the successors of its part of the slice, and keeps those that are not in the table.
+1. `expand`: each worker generates the successors of its part of the slice, and keeps those that may be new.
 2. `claim`: each worker enters the kept states that belong to its shard, in order. The first of equal states wins.
 3. `absorb`: each worker checks the accepted states of its part and closes the gaps. The result is the next frontier, in order.
 

@@ -1,4 +1,4 @@
-"""Partial-order reduction for messages, and dead messages dropped: `--eager`.
+"""Partial-order reduction for messages, and dead messages dropped: `--eager`. Covering: `--cover`.
 
 It is for protocols whose messages are sets that only grow. Raft has four such sets. Of Paxos only `prepares` is one, because
 phase 2a asks which promises are missing.
@@ -24,6 +24,10 @@ for both.
 - The result is a small table for each kind of receipt. It is computed for one node and renamed for the others, because the
   analysis never tells nodes apart. Both explorers look messages up in it. For Raft it takes less than a second to make.
 
+**Covering** (`covering.py`) uses the same order of states once more: a state is left out if a kept one differs only by having
+more messages. It also accepts guards that ask for messages in other ways (`monotone.py`); a leading `any(...)` counts as a
+receipt. Its tables of dead messages are cached (`cached_tables.py`).
+
 **Counterexamples** are real. CPython takes the same steps again, with all messages. But they may send more than they need, so
 only a search without `--eager` promises the shortest one. A depth limit cannot be combined with it, because messages sent first
 count as steps.
@@ -35,8 +39,8 @@ nothing.
 **Evidence.** On random protocols (160, and 4,000 in the long tests), CPython reaches the same states with and without the
 reduction, messages aside. Nine mistakes planted in the analysis are all found. Both explorers visit the same states.
 
-| states of Raft, up to symmetry | all | sending first | dead messages dropped, too |
-|---|---|---|---|
-| 3 nodes, 2 terms, 1 entry, 1 value | more than 37 million | 214,078 | 11,292 |
-| 3 nodes, 2 terms, 2 entries, 1 value (the default scope) | | 38.5 million | 465,250 |
+| states of Raft, up to symmetry | all | sending first | dead messages dropped, too | with covering |
+|---|---|---|---|---|
+| 3 nodes, 2 terms, 1 entry, 1 value | more than 37 million | 214,078 | 11,292 | 4,901 |
+| 3 nodes, 2 terms, 2 entries, 1 value (the default scope) | | 38.5 million | 465,250 | 60,668 |
 """

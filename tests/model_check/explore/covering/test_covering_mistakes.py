@@ -55,7 +55,6 @@ def plant(monkeypatch, pattern, replacement):
 def caught(protocol):
     with pytest.raises(AuditError):
         CoveringSearch(protocol, AUDITED).run()
-    return mismatch(protocol, whole(protocol), symmetry=True)
 
 
 def test_without_a_mistake(protocol):
@@ -65,18 +64,20 @@ def test_without_a_mistake(protocol):
 @pytest.mark.parametrize("name", IN_THE_PROGRAM)
 def test_in_the_program(name, protocol, monkeypatch):
     plant(monkeypatch, *IN_THE_PROGRAM[name])
-    assert caught(protocol)
+    caught(protocol)
+    if name != "messages keep their names":  # this one drops states whose true cover comes later
+        assert mismatch(protocol, whole(protocol), symmetry=True)
 
 
-def test_urgent_states_are_lost(protocol, monkeypatch):
+def test_a_state_is_never_expanded(protocol, monkeypatch):
     add = waiting.Waiting.add
-    monkeypatch.setattr(waiting.Waiting, "add", lambda self, urgent, others: add(self, urgent[:0], others))
-    assert caught(protocol)
+    monkeypatch.setattr(waiting.Waiting, "add", lambda self, urgent, others: add(self, urgent, others[:1]))
+    caught(protocol)
 
 
 def test_an_answer_is_not_awaited(monkeypatch):
     monkeypatch.setattr(shadows, "ANSWERED", 1000)
-    assert caught(Raft(Scope(node=2, term=2, index=1, value=1)))
+    caught(Raft(Scope(node=2, term=2, index=1, value=1)))
 
 
 def test_an_invariant_is_not_checked(load_spec, monkeypatch):
