@@ -22,7 +22,7 @@ from model_check.histories.history import shown
 @click.command()
 @click.argument("files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE...")
 @click.option("--model", "model_name", type=click.Choice(list(MODELS)), required=True, help="register: read, write and cas. kv: get, put and append.")
-@click.option("--format", "format_name", type=click.Choice(list(FORMATS)), default="ionian", show_default=True, help="The files' format (docs/histories.md).")
+@click.option("--format", "format_name", type=click.Choice(list(FORMATS)), help="The files' format (default: the contents tell; docs/histories.md).")
 @click.option(
     "--first-values",
     type=click.Choice(["unknown", "empty"]),
@@ -30,11 +30,14 @@ from model_check.histories.history import shown
 )
 @click.option("--timeout", type=click.FloatRange(min=0, min_open=True), default=None, metavar="SECONDS", help="Stop each search after this time, undecided.")
 @output_option("--json", "json_file", help_text="Write the verdicts.")
-def linearize(*, files: tuple[Path, ...], model_name: str, format_name: str, first_values: str | None, timeout: float | None, json_file: Path | None) -> int:
+def linearize(
+    *, files: tuple[Path, ...], model_name: str, format_name: str | None, first_values: str | None, timeout: float | None, json_file: Path | None
+) -> int:
     """Check recorded client histories for linearizability.
 
     A history lists the operations of clients: when each started and ended, and what it returned. It is linearizable if the
     clients could have seen the same with a single copy of the data. If not, the first response that does not fit is shown.
+    Files may be compressed (.gz), and `-` is standard input.
 
     \b
     ionian run raft --history history.ndjson
@@ -43,12 +46,12 @@ def linearize(*, files: tuple[Path, ...], model_name: str, format_name: str, fir
     Exit status: 0 all files are linearizable, 1 one is not, 2 usage error or invalid file, 3 undecided.
     """  # noqa: D301  # \b is for click
     model, out = MODELS[model_name], console()
-    existing_data = (first_values or ("unknown" if format_name == "ionian" else "empty")) == "unknown"
     results: list[Result] = []
     err = console(stderr=True)
     with live_line(err, "reading the histories"):
         histories = [read_history(path, format_name, model) for path in files]
     for history in histories:
+        existing_data = (first_values or ("unknown" if history.format == "ionian" else "empty")) == "unknown"
         interrupted = bool(results) and results[-1].stopped == "interrupted"
         with live_line(err, f"checking {history.file}"):
             if interrupted:

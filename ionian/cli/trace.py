@@ -15,6 +15,7 @@ from ionian.report.recording import SHOWN_STEPS
 from ionian.report.traces import print_not_covered, print_trace_result, recording_of
 from model_check.behaviour.files import write_file
 from model_check.behaviour.input_lines import InputError
+from model_check.behaviour.inputs.file import InputFile
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.verdict import EXIT_STATUS, worst_status
 from model_check.traces.ionian.merge import merge as merged
@@ -28,7 +29,7 @@ def trace() -> None:
 
 @trace.command()
 @click.argument("files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE...")
-@click.option("--format", "format_name", type=click.Choice(list(FORMATS)), help="The format of the files (default: the first line tells).")
+@click.option("--format", "format_name", type=click.Choice(list(FORMATS)), help="The format of the files (default: the contents tell).")
 @click.option("--continue", "goes_on", is_flag=True, help="Go on after an invalid line, and list all invalid lines by kind.")
 @output_option("--html", "html_file", help_text="Write the last steps before the verdict as a page for a browser (one FILE).")
 @output_option("--json", "json_file", help_text="Write the verdicts.")
@@ -84,6 +85,13 @@ def merge(*, files: tuple[Path, ...]) -> int:
     \b
     ionian trace merge a.ndjson b.ndjson c.ndjson | ionian trace validate -
     """  # noqa: D301  # \b keeps the example on its line
-    for line in merged(files):
+    for line in merged(files, _say_what_is_left_out):
         click.echo(line)
     return 0
+
+
+def _say_what_is_left_out(file: InputFile) -> None:
+    if file.skipped:
+        click.echo(f"{file.path}: skipped {file.skipped}", err=True)
+    if file.cut_off:
+        click.echo(f"{file.path}: line {file.cut_off} is cut off and was left out", err=True)

@@ -71,19 +71,19 @@ def history_view(result: Result, line: str) -> dict[str, Any]:
 def _drawing(result: Result, operations: Sequence[Operation]) -> dict[str, Any]:
     """The lanes with their bars, and the width of the drawing."""
     violation = result.violation
-    order = {o.line: f"{place}. " for found in (violation.orders[:1] if violation else ()) for place, o in enumerate(found, start=1)}
-    texts = {o.line: _shortened(order.get(o.line, "") + readable(str(o))) for o in operations}
+    order = {_identity(o): f"{place}. " for found in (violation.orders[:1] if violation else ()) for place, o in enumerate(found, start=1)}
+    texts = {_identity(o): _shortened(order.get(_identity(o), "") + readable(str(o))) for o in operations}
     ends = _ends(operations)
     times = sorted({*(o.invoked for o in operations), *ends.values(), math.inf})
     x: dict[float, int] = {}
     for time in times:
-        room = (x.get(o.invoked, 0) + round(len(texts[o.line]) * _LETTER) + 2 * _TICK for o in operations if ends[o.line] == time)
+        room = (x.get(o.invoked, 0) + round(len(texts[_identity(o)]) * _LETTER) + 2 * _TICK for o in operations if ends[_identity(o)] == time)
         x[time] = max([max(x.values(), default=0) + _TICK, *room])
     lanes: dict[str, list[Bar]] = {}
     for o in sorted(operations, key=lambda o: (len(o.client), o.client)):
-        kind = "misfit" if violation and o.line == violation.operation.line else o.outcome + " reads" * result.model.only_observes(o)
-        right = x[ends[o.line]] + (_TICK // 3 if o.returned is not None else -_TICK // 3)
-        lanes.setdefault(f"client {o.client}", []).append(Bar(texts[o.line], f"{readable(str(o))} ({o.place})", kind, x[o.invoked], right, o.line))
+        kind = "misfit" if violation and _identity(o) == _identity(violation.operation) else o.outcome + " reads" * result.model.only_observes(o)
+        right = x[ends[_identity(o)]] + (_TICK // 3 if o.returned is not None else -_TICK // 3)
+        lanes.setdefault(f"client {o.client}", []).append(Bar(texts[_identity(o)], f"{readable(str(o))} ({o.place})", kind, x[o.invoked], right, o.line))
     faults = sorted((f for f in result.history.faults if f.at <= times[-2] and (f.until is None or f.until >= times[0])), key=lambda f: f.at)
     return {
         "lanes": [*(("fault", [_fault(fault, times, x)]) for fault in faults[-_MOST_FAULTS:]), *lanes.items()],
@@ -92,11 +92,16 @@ def _drawing(result: Result, operations: Sequence[Operation]) -> dict[str, Any]:
     }
 
 
-def _ends(operations: Sequence[Operation]) -> dict[int, float]:
-    """Where each bar ends, by line. Without a response, that is where its client goes on."""
+def _identity(operation: Operation) -> tuple[int, float]:
+    """A line of EDN may have several operations."""
+    return operation.line, operation.invoked
+
+
+def _ends(operations: Sequence[Operation]) -> dict[tuple[int, float], float]:
+    """Where each bar ends. Without a response, that is where its client goes on."""
     ends, following = {}, dict[str, float]()
     for o in reversed(operations):
-        ends[o.line] = following.get(o.client, math.inf) if o.returned is None else o.returned
+        ends[_identity(o)] = following.get(o.client, math.inf) if o.returned is None else o.returned
         following[o.client] = o.invoked
     return ends
 

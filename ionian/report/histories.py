@@ -21,7 +21,7 @@ _MOST_LISTED = 3
 
 
 def print_result(out: Console, result: Result) -> None:
-    """Print the report on one history. Its last line is the verdict."""
+    """Print the report on one history. It ends with the verdict, and with what was skipped."""
     count, name = counted(len(result.history.operations), "operation"), result.history.file
     time = duration(result.seconds)
     if result.verdict == "linearizable":
@@ -36,7 +36,11 @@ def print_result(out: Console, result: Result) -> None:
             print_violation(out, result, result.violation)
         else:
             where += f"; the violation was not located: {result.stopped}"
+    if result.history.cut_off_line:
+        where += f"; line {result.history.cut_off_line} is cut off and was not checked"
     print_verdict_on_file(out, result.verdict, where)
+    if result.history.skipped:
+        put(out, f"skipped: {result.history.skipped}", 0)
 
 
 def print_violation(out: Console, result: Result, violation: NonLinearizable) -> None:
@@ -91,9 +95,9 @@ def _placed(operation: Operation) -> str:
 
 def _pending(result: Result, violation: NonLinearizable, order: Iterable[Operation]) -> list[Operation]:
     """The other operations that could have come next: they had been invoked, and are not in the order."""
-    # In an order, a pending operation has an unknown result, so it is another object with the same client and line.
-    placed, model, last = {(o.client, o.line) for o in order}, result.model, violation.operation
-    return [o for o in result.history.operations if (o.client, o.line) not in placed and o is not last and o.key == last.key and _is_pending(o, last, model)]
+    # In an order, a pending operation has an unknown result, so it is another object with the same line and time.
+    placed, model, last = {(o.line, o.invoked) for o in order}, result.model, violation.operation
+    return [o for o in result.history.operations if (o.line, o.invoked) not in placed and o is not last and o.key == last.key and _is_pending(o, last, model)]
 
 
 def _is_pending(operation: Operation, last: Operation, model: Model) -> bool:

@@ -33,6 +33,7 @@ def print_trace_result(out: Console, result: Result) -> None:
         print_verdict_on_file(out, result.verdict, f"{result.file}: {counted(result.events, 'event')} match the spec{cut} ({took})")
         if result.monitor is not None:
             put(out, monitor_summary(result.monitor), 0)
+        _print_skipped(out, result)
         return
     if result.invalid_lines:
         _print_kinds(out, result, took)
@@ -40,8 +41,14 @@ def print_trace_result(out: Console, result: Result) -> None:
     _print_invalid_line(out, result, at)
     where = f"at line {at.line} of {result.file}, after {counted(result.valid_events, 'valid event')} ({took})"
     print_verdict_on_file(out, result.verdict, where if result.verdict == "invalid" else f"the search limit was reached {where}")
+    _print_skipped(out, result)
     purpose, command = _next_command(result, at)
     out.print(Text(f"next: {purpose}\n  {command}", style="dim"), soft_wrap=True)
+
+
+def _print_skipped(out: Console, result: Result) -> None:
+    if result.skipped:
+        put(out, f"skipped: {result.skipped}", 0)
 
 
 def monitor_summary(report: MonitorReport) -> str:
@@ -73,6 +80,7 @@ def _print_kinds(out: Console, result: Result, took: str) -> None:
     _print_harm(out, result)
     found = f"{counted(len(result.invalid_lines), 'line')} of {counted(len(kinds), 'kind')} in {result.file} ({took})"
     print_verdict_on_file(out, result.verdict, found)
+    _print_skipped(out, result)
     command = _piped(result.file, f"sed -n {result.invalid_lines[0].line}p")
     out.print(Text(f"next: see the first one\n  {command}", style="dim"), soft_wrap=True)
 
@@ -103,7 +111,7 @@ def print_not_covered(out: Console) -> None:
 
 def _print_invalid_line(out: Console, result: Result, at: InvalidLine) -> None:
     out.print(Text(f"{result.file}:{at.line}", style="bold"), soft_wrap=True)
-    put(out, _shown(result.text), 2)
+    put(out, _shown(result.fields[at.line]), 2)
     out.print()
     if result.verdict == "undecided":
         put(out, "No valid explanation of this line was found so far. What contradicts it:", 0)
@@ -133,21 +141,24 @@ def recording_of(result: Result) -> Recording:
     """The last lines of a trace beside the steps of the spec. The trace must have been checked with `most_steps`."""
     trace, at = result.behaviour, result.invalid_line
     assert trace is not None, "the checker made the behaviour"
-    events = {line: Event(f"line {line}", _summary(_fields(text)), _shown(text)) for line, text in result.texts.items()}
+    events = {line: Event(f"line {line}", _summary(_fields(found)), _shown(found)) for line, found in result.fields.items()}
     subject, divergence = f"{counted(result.events, 'event')} match the spec", None
     if result.monitor is not None:
         subject += f"; {monitor_summary(result.monitor)}"
     if at is not None:
-        logged = {name: json.dumps(value, ensure_ascii=False).strip('"') for name, value in _fields(result.text).items()}
+        logged = {name: json.dumps(value, ensure_ascii=False).strip('"') for name, value in _fields(result.fields[at.line]).items()}
         values = tuple((name, value, logged.get(name, "")) for name, value in at.state)
         subject, divergence = f"at line {at.line}", Divergence(events[at.line], f"{at.reason.why}.", at.reason.rule, values, f"{at.node} in the spec, before")
+    if result.skipped:
+        subject += f"; skipped: {result.skipped}"
+    if result.left_out:
+        subject += f"; the spec's logs and indexes leave out {result.left_out:,} entries that no line shows"
     names = {f"n{i}": name for i, name in enumerate(result.nodes, start=1)}
     return Recording(result.verdict.upper(), subject, trace, tuple(events[line] for line in trace.lines), names, divergence)
 
 
-def _fields(line: str) -> dict[str, Any]:
+def _fields(found: dict[str, Any]) -> dict[str, Any]:
     """The fields of a line. Those of etcd get the names of Ionian's format."""
-    found: dict[str, Any] = json.loads(line[line.index("{") :])
     if not isinstance(event := found["event"], dict):
         return found
     return {"node": event["nid"], "event": event["name"], "role": event["role"].removeprefix("State").lower(), "log": event["log"], **event["state"]}
@@ -164,13 +175,12 @@ def _summary(line: dict[str, Any]) -> str:
             return f"{line['event']} at {line['node']}"
 
 
-def _shown(line: str) -> str:
+def _shown(found: dict[str, Any]) -> str:
     """A line of a trace, without the logger's prefix, and with long lists of entries shortened."""
     try:
-        found = json.loads(line[line.index("{") :])
-        shown = json.dumps(found["event"] if found.get("tag") == "trace" else _shortened(found))
+        shown = json.dumps(found["event"] if isinstance(found["event"], dict) else _shortened(found))
     except RecursionError:  # the note is nested almost too deeply
-        shown = line
+        shown = json.dumps(_shortened(found | {"note": "..."}))
     return shown if len(shown) <= _LONGEST_SHOWN else shown[:_LONGEST_SHOWN] + " ..."
 
 

@@ -28,7 +28,6 @@ Also in this folder:
 
 - `specs.py`, `spec_modules.py`: find the protocol that a command names, and import its file.
 - `known_kinds.py`: translations refuse kinds of IR nodes that they do not know.
-- `specs.py`: finds the protocol that a command names.
 - `evaluation.py`, `trace.py`: steps and behaviours under CPython.
 - `run.py`, `run_values.py`, `lookups.py`: a behaviour whose steps are given.
 - `verdict.py`, `gate.py`: verdicts, exit statuses and JSON; what every green verdict must show.
@@ -36,6 +35,7 @@ Also in this folder:
 - `senders.py`: which step sent a message in a channel.
 - `fairness.py`, `endless.py`: fairness conditions, and loops that violate liveness.
 - `effects.py`, `history.py`: what an action writes, and which history variables a search ignores.
-- `input_lines.py`, `files.py`, `cache_folder.py`: input files, output files, and the place of the cache.
+- `inputs/`, `input_lines.py`: the one way in for files, and its errors.
+- `files.py`, `cache_folder.py`: output files, and the place of the cache.
 - `progress.py`, `interrupts.py`, `wording.py`: the line of progress, late interrupts, and numbers in words.
 """

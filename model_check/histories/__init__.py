@@ -1,6 +1,6 @@
 """Checks whether recorded histories of clients are linearizable: `linearize`. This folder knows nothing of specs.
 
-A history records the requests of clients, their times and the responses. `formats.py` reads three formats, described in
+A history records the requests of clients, their times and the responses. `formats.py` reads the formats, described in
 `docs/histories.md`. `models.py` has the objects that clients use: a register and a key-value store. Keys are independent
 objects, and a history is linearizable if and only if its part for each key is (Herlihy and Wing, 1990, theorem 1). So each key
 is checked alone.
@@ -17,7 +17,7 @@ Also in this folder:
 - `checker.py`: checks key by key, within a time limit.
 - `timeouts.py`: refutes histories with many unknown outcomes.
 - `first_value.py`: the value of a key before its history.
-- `edn.py`: reads the notation of Jepsen.
+- `edn.py`, `jepsen_files.py`, `jepsen.py`: Jepsen's notation, the events in its files, and the operations that they form.
 """
 
 from model_check.histories.checker import Result, check_history

@@ -53,7 +53,9 @@ class Result:
     def to_json(self) -> dict[str, object]:
         """The result as the command line's JSON output."""
         found = {"file": self.history.file, "verdict": self.verdict, "operations": len(self.history.operations), "seconds": round(self.seconds, 6)}
-        return found | ({"objection": self.objection} if self.objection else {})
+        if self.history.cut_off_line:
+            found["cut_off_line"] = self.history.cut_off_line
+        return found | self.history.skipped.to_json() | ({"objection": self.objection} if self.objection else {})
 
 
 def check_history(history: History, model: Model, timeout: float | None = None, *, existing_data: bool = False) -> Result:

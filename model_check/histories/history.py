@@ -5,8 +5,10 @@ from __future__ import annotations
 import json
 import math
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
+
+from model_check.behaviour.inputs.file import Skipped
 
 Value: TypeAlias = "str | int | None"
 Outcome: TypeAlias = Literal["ok", "fail", "unknown"]
@@ -68,6 +70,10 @@ class History:
     file: str
     operations: Sequence[Operation]
     faults: Sequence[Fault] = ()
+    format: str = "ionian"
+    skipped: Skipped = field(default_factory=Skipped)
+    cut_off_line: int | None = None
+    """The number of an incomplete last line, which is left out."""
 
 
 def shown(value: Value, longest: int = 60) -> str:

@@ -2,62 +2,105 @@
 
 from __future__ import annotations
 
-import errno
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from itertools import islice, takewhile
 from pathlib import Path
 
 from model_check.behaviour.gate import Grounds, objection
 from model_check.behaviour.input_lines import BadLine, InputError, at_its_place
-from model_check.traces.etcd import checker as etcd
-from model_check.traces.etcd.lines import read_etcd_events
-from model_check.traces.file import TraceFile, readable
-from model_check.traces.ionian import checker as ionian
-from model_check.traces.ionian.given_disks import given_disks
-from model_check.traces.ionian.lines import NO_HEADER, Line, is_header, read_header, read_lines
+from model_check.behaviour.inputs.detection import Format, detect
+from model_check.behaviour.inputs.file import InputFile, readable
+from model_check.behaviour.inputs.log_lines import Fields, Records
+from model_check.traces import short_logs
+from model_check.traces.etcd import logged as etcd_logged
+from model_check.traces.etcd.lines import Event, decode, read_etcd_events
+from model_check.traces.ionian.given_disks import begins_empty, given_disks
+from model_check.traces.ionian.lines import NO_HEADER, Line
+from model_check.traces.ionian.logged import RECORDS, LoggedTrace
 from model_check.traces.monitor.etcd_lines import monitor_events
 from model_check.traces.monitor.ionian_lines import LineMonitor
 from model_check.traces.monitor.rules import PROPERTIES, MonitorReport
+from model_check.traces.short_logs import STRETCH, Shortening
 from model_check.traces.verdict import InvalidLine, Result, TraceMismatch
 
-
-def _check_etcd(file: TraceFile, most_steps: int, goes_on: bool) -> Result:
-    events = read_etcd_events(file)
-    if not events:
-        raise BadLine(1, f"{NO_HEADER}\nIs this a trace of etcd's library? Then build it with `-tags with_tla`.")
-    (verdict, valid, at), all_invalid = etcd.check_all(events) if goes_on else (etcd.check(events), ())
-    result = Result(str(file.path), verdict, len(events), valid, at, 0.0, invalid_lines=all_invalid)
-    result = _witnessed(result, monitor_events(events), (event.line for event in events), goes_on)
-    if not most_steps:
-        return result
-    shown = events if result.invalid_line is at else events[: result.valid_events]
-    behaviour, nodes = etcd.behaviour(shown, most_steps)
-    return replace(result, behaviour=behaviour, nodes=nodes)
+_NO_TRACE = f"{NO_HEADER}\nNo events were found. Is this a trace of etcd's library? Then build it with `-tags with_tla`."
 
 
-def _check_ionian(file: TraceFile, most_steps: int, goes_on: bool) -> Result:
-    header = read_header(*next(iter(file), (1, "")))
+def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
+    real = read_etcd_events(file)
+    if not real:
+        raise BadLine(1, _NO_TRACE)
+    from model_check.traces.etcd import checker as etcd  # noqa: PLC0415  # reading a spec takes longer than a short trace
 
-    def lines() -> Iterator[Line]:
-        return read_lines(header, islice(file, 1, None))
+    def validate(events: list[Event]) -> Result:
+        (verdict, valid, at), all_invalid = etcd.check_all(events) if goes_on else (etcd.check(events), ())
+        return Result(str(file.path), verdict, len(events), valid, at, 0.0, invalid_lines=all_invalid)
 
-    given, monitor = given_disks(header, lines()), LineMonitor(header)
-    checker = ionian.TraceChecker(header, given, goes_on)
-    events, (verdict, valid, at) = checker.check(monitor.watching(lines()))
-    if not events:
-        raise InputError(f"{file.path}: no events found, only a header")
-    result = Result(str(file.path), verdict, events, valid, at, 0.0, nodes=tuple(map(str, header.nodes)))
-    result = replace(result, invalid_lines=tuple(checker.invalid_lines) if goes_on else ())
-    result = _witnessed(result, monitor.report(), (line.number for line in lines()), goes_on)
-    if not most_steps:
-        return result
-    if result.invalid_lines or result.invalid_line is not at:
+    spans = [*short_logs.spans_of_events(real)]
+    events = short_logs.short_events(real, Shortening(spans))
+    own = _with_real_indexes(validate(events), spans, lambda short: validate(short_logs.short_events(real, short)))
+    result = _witnessed(own, monitor_events(real), (event.line for event in real), goes_on)
+    if most_steps:
+        shown = events if result.invalid_line is own.invalid_line else events[: result.valid_events]
+        behaviour, nodes = etcd.behaviour(shown, most_steps)
+        result = replace(result, behaviour=behaviour, nodes=nodes)
+    return _with_texts(result, file, etcd_logged.RECORDS, lambda line, found: {"event": decode(line, found, {})[1]})
+
+
+def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
+    trace = LoggedTrace(file)
+    header, monitor = trace.header, LineMonitor(trace.header)
+    from model_check.traces.ionian.checker import TraceChecker  # noqa: PLC0415  # as above
+
+    # From empty disks, a valid log is no longer than its file. Such a trace is checked while it is read.
+    real = [] if not goes_on and begins_empty(header, trace) else list(monitor.watching(trace))
+    spans = [*short_logs.spans_of_lines(real)]
+
+    def validate(short: Shortening, goes_on: bool, most_steps: int = 0, count: int | None = None, read: Iterable[Line] = trace) -> Result:
+        lines = [short_logs.short_line(line, short) for line in real] if short.left_out else real
+        checker = TraceChecker(header, given_disks(header, lines), goes_on)
+        events, (verdict, valid, at) = checker.check(islice(lines or read, count))
+        behaviour = checker.steps.run.behaviour(most_steps) if most_steps else None
+        all_invalid = tuple(checker.invalid_lines) if goes_on else ()
+        return Result(str(file.path), verdict, events, valid, at, 0.0, None, behaviour, tuple(map(str, header.nodes)), all_invalid)
+
+    own = validate(Shortening(spans), goes_on, most_steps, read=monitor.watching(trace))
+    if not own.events:
+        others = f" and {replace(file.skipped, fields=())}" if file.skipped.lines else ""
+        raise InputError(f"{file.path}: no events found, only a header{others}")
+    own = _with_real_indexes(own, spans, lambda short: validate(short, goes_on))
+    result = _witnessed(own, monitor.report(), (line.number for line in trace), goes_on)
+    by_monitor = result.invalid_line is not own.invalid_line
+    if most_steps and (by_monitor or result.invalid_lines):
         # The run has gone beyond the first invalid line.
-        checker = ionian.TraceChecker(header, given)
-        checker.check(islice(lines(), None if result.invalid_line is at else result.valid_events))
-    return replace(result, behaviour=checker.steps.run.behaviour(most_steps))
+        until = validate(Shortening(spans), False, most_steps, result.valid_events if by_monitor else None)
+        result = replace(result, behaviour=until.behaviour)
+    return _with_texts(result, file, RECORDS, trace.plain_event)
+
+
+def _with_real_indexes(result: Result, spans: Sequence[range], validate: Callable[[Shortening], Result]) -> Result:
+    """The result for a trace with short logs, with the indexes of the file in its reasons."""
+    short = Shortening(spans)
+    result = replace(result, left_out=short.left_out)
+    if not short.left_out or result.invalid_line is None:
+        return result
+    twin = validate(Shortening(spans, STRETCH + 1))
+    if twin.invalid_line is None:
+        return replace(twin, behaviour=result.behaviour)  # a search has ended just within its limit
+    pairs = zip(result.invalid_lines, twin.invalid_lines, strict=False)
+    first = short.restored(result.invalid_line, twin.invalid_line)
+    return replace(result, invalid_line=first, invalid_lines=tuple(short.restored(*pair) for pair in pairs))
+
+
+def _with_texts(result: Result, file: InputFile, records: Records, plain: Callable[[int, Fields], Fields]) -> Result:
+    """The result with the lines that a report shows."""
+    at, behaviour = result.invalid_line, result.behaviour
+    wanted = {*(behaviour.lines if behaviour else ()), *([at.line] if at else ())}
+    texts = dict(islice(((line, text) for line, text in file if line in wanted), len(wanted)))
+    fields = {line: plain(line, records.of_line(line, text, {}) or {}) for line, text in texts.items()}
+    return replace(result, texts=texts, fields=fields)
 
 
 def _witnessed(result: Result, report: MonitorReport, numbers: Iterable[int], goes_on: bool) -> Result:
@@ -79,31 +122,27 @@ def _witnessed(result: Result, report: MonitorReport, numbers: Iterable[int], go
     return replace(result, invalid_lines=(at, *later) if goes_on else ())
 
 
-FORMATS: dict[str, Callable[[TraceFile, int, bool], Result]] = {"etcd": _check_etcd, "ionian": _check_ionian}
+FORMATS: dict[str, Callable[[InputFile, int, bool], Result]] = {"etcd": _check_etcd, "ionian": _check_ionian}
 
 
 def check_trace(path: Path, format_name: str | None = None, most_steps: int = 0, goes_on: bool = False) -> Result:
-    """Check a trace file, or standard input if the path is `-`. Without a format name, the first line decides. Raises InputError if it cannot be read.
+    """Check a trace file, or standard input if the path is `-`. Without a format name, the contents decide. Raises InputError if it cannot be read.
 
     With `most_steps`, the result also has the last steps of the spec for the valid lines, at most this many. With `goes_on`, the check takes an
     invalid line as given and goes on, and the result has all invalid lines.
     """
     began = time.monotonic()
     with at_its_place(path), readable(path) as file:
-        if path.is_fifo():
-            raise OSError(errno.ESPIPE, "it is a pipe; put a `-` in its place, and the trace on standard input")
-        _, first = next(iter(file), (1, ""))
-        if '"operation"' in first and '"client"' in first:
-            raise InputError(f"{path} is a history of clients, not a trace of nodes; check it with `ionian linearize`")
-        check = FORMATS[format_name or ("ionian" if is_header(first) else "etcd")]
+        found = detect(file, among=(Format.TRACE, Format.ETCD)) or detect(file)
+        if found is not None and found not in (Format.TRACE, Format.ETCD):
+            raise InputError(f"{path} is {found.advice}")
+        if found is None and format_name is None:
+            raise BadLine(1, _NO_TRACE)
+        check = FORMATS[format_name or ("ionian" if found is Format.TRACE else "etcd")]
         result = check(file, most_steps, goes_on)
         if result.verdict == "valid":
             file.check_complete()
             checked = tuple(PROPERTIES.values()) if result.monitor else ()
             if reason := objection(Grounds(judged=result.valid_events, unit="event", checked=checked)):
                 raise InputError(f"{path}: {reason}")
-        at, behaviour = result.invalid_line, result.behaviour
-        seconds = time.monotonic() - began
-        wanted = {*(behaviour.lines if behaviour else ()), *([at.line] if at else ())}
-        texts = dict(islice(((line, text) for line, text in file if line in wanted), len(wanted)))
-    return replace(result, seconds=seconds, cut_off_line=file.cut_off, texts=texts)
+    return replace(result, seconds=time.monotonic() - began, cut_off_line=file.cut_off, skipped=file.skipped)

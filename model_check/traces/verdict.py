@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
+from model_check.behaviour.inputs.file import Skipped
 from model_check.behaviour.trace import Trace
 from model_check.traces.monitor.rules import MonitorReport
 
@@ -75,6 +76,9 @@ class Result:
         invalid_lines: All invalid lines, if the check went on after the first one.
         texts: The first invalid line and the lines of `behaviour`, as the file has them, by number.
         monitor: What the safety monitor saw, found and could not see.
+        skipped: The lines and fields that do not belong to the trace.
+        fields: The JSON objects of `texts`, without the additions of a logger.
+        left_out: How many entries the logs in `behaviour` lack, because no line shows them.
     """
 
     file: str
@@ -89,6 +93,9 @@ class Result:
     invalid_lines: tuple[InvalidLine, ...] = ()
     texts: Mapping[int, str] = field(default_factory=dict)
     monitor: MonitorReport | None = None
+    skipped: Skipped = field(default_factory=Skipped)
+    fields: Mapping[int, dict[str, Any]] = field(default_factory=dict)
+    left_out: int = 0
 
     @property
     def text(self) -> str:
@@ -110,6 +117,7 @@ class Result:
             "conjunct": at.reason.conjunct if at else None,
             "cut_off_line": self.cut_off_line,
             "monitor": self.monitor.to_json() if self.monitor else None,
+            **self.skipped.to_json(),
             "seconds": round(self.seconds, 3),
             **({"invalid_lines": [{"line": i.line, "node": i.node, "reason": i.reason.why} for i in self.invalid_lines]} if self.invalid_lines else {}),
         }

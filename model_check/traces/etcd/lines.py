@@ -6,11 +6,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
 from model_check.behaviour.input_lines import BadLine, quoted
-from model_check.traces.file import field, json_object, number, one_of
+from model_check.behaviour.inputs.file import as_file
+from model_check.traces.etcd.logged import RECORDS, has_other_fields, outer_fields, plain
+from model_check.traces.file import field, number, one_of
 
 ROLES = ("StateFollower", "StatePreCandidate", "StateCandidate", "StateLeader")
 WITH_MESSAGE = {
@@ -25,9 +28,11 @@ WITH_MESSAGE = {
 }
 WITHOUT_MESSAGE = ("InitState", "BecomeFollower", "BecomeCandidate", "BecomeLeader", "Commit", "Replicate", "ChangeConf", "ApplyConfChange", "Ready")
 ACTIONS = ("AddNewServer", "RemoveServer", "AddLearner")
+_NAMES = (*WITH_MESSAGE, *WITHOUT_MESSAGE)
+_WORDS = (*_NAMES, *ROLES, *ACTIONS, *(name for types in WITH_MESSAGE.values() for name in types))
 NOBODY = 0
 LONGEST_LOG = 1 << 24
-"""In entries. The check stores a node's log from the first entry on."""
+"""In entries, without those that `short_logs.py` leaves out."""
 MOST_NODES = 128
 """The check stores the progress of each node for each possible leader, so memory grows with the square."""
 
@@ -92,26 +97,28 @@ def read_etcd_events(lines: Iterable[tuple[int, str]]) -> list[Event]:
     """Decode numbered lines. Raises BadLine if a line is malformed."""
     events: list[Event] = []
     nodes: set[int] = set()
-    for line, source in lines:
-        event = _event(line, source)
-        if event is not None:
-            events.append(event)
-            nodes |= event.nodes
-            if len(nodes) > MOST_NODES:
-                raise BadLine(line, "event", f"names one node too many: a trace can have at most {MOST_NODES} nodes")
+    file = as_file(lines)
+    for line, found in RECORDS.of_file(file):
+        event, _ = decode(line, found, file.skipped_fields)
+        events.append(event)
+        nodes |= event.nodes
+        if len(nodes) > MOST_NODES:
+            raise BadLine(line, "event", f"names one node too many: a trace can have at most {MOST_NODES} nodes")
     return events
 
 
-def _event(line: int, source: str) -> Event | None:
-    # A logger may write a prefix before the object, and other lines between the objects.
-    start = source.find("{")
-    if start < 0 or '"trace"' not in source:
-        return None
-    found = json_object(line, source[start:])
-    if found.get("tag") != "trace":
-        return None
-    event = field(line, found, "event", dict)
-    name = one_of(line, event, "name", (*WITH_MESSAGE, *WITHOUT_MESSAGE), "event.")
+def decode(line: int, found: dict[str, Any], skipped: dict[str, None]) -> tuple[Event, dict[str, Any]]:
+    """The event in a line's JSON object, and its fields in the library's spelling."""
+    fields = field(line, outer_fields(line, found, skipped), "event", dict)
+    if not has_other_fields(fields):
+        with suppress(BadLine):
+            return _event(line, fields), fields
+    fields = plain(line, "event", fields, _WORDS, skipped)
+    return _event(line, fields), fields
+
+
+def _event(line: int, event: Mapping[str, Any]) -> Event:
+    name = one_of(line, event, "name", _NAMES, "event.")
     state = field(line, event, "state", dict, "event.")
     conf = field(line, event, "conf", list, "event.")
     if len(conf) != 2:
@@ -129,20 +136,13 @@ def _event(line: int, source: str) -> Event | None:
         vote=_node(line, state, "vote", "event.state.", nobody=True),
         commit=number(line, state, "commit", "event.state."),
         role=one_of(line, event, "role", ROLES, "event."),
-        log=_log_length(line, event),
+        log=number(line, event, "log", "event."),
         conf=(_nodes(line, conf[0], "event.conf[0]"), _nodes(line, conf[1], "event.conf[1]")),
         message=message,
         changes=changes,
         new_conf=new_conf,
         own_progress=_own_progress(line, prop) if message is not None and name.startswith("Send") and message.type == "MsgApp" else None,
     )
-
-
-def _log_length(line: int, event: Mapping[str, Any]) -> int:
-    length = number(line, event, "log", "event.")
-    if length > LONGEST_LOG:
-        raise BadLine(line, "event.log", f"must be at most {LONGEST_LOG:,} entries, compacted ones included; got {length:,}")
-    return length
 
 
 def _message(line: int, found: Mapping[str, Any], types: tuple[str, ...]) -> WireMessage:

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from model_check.traces.ionian.lines import Header, Line, Message, Shown, ShownEntry
 
 MOST_ENTRIES = 10_000_000
-"""The longest log with which a node may start."""
+"""The longest log that is made up for an invalid line. `short_logs.py` keeps the logs of a file far shorter."""
 
 
 class GivenDisk(NamedTuple):
@@ -82,6 +82,19 @@ def given_disks(header: Header, lines: Iterable[Line]) -> dict[int, GivenDisk]:
     return {node: GivenDisk(shown, claims.log(shown)) for node, shown in first.items() if _holds_something(shown)}
 
 
+def begins_empty(header: Header, lines: Iterable[Line]) -> bool:
+    """Whether all disks are empty. This reads no further than it must."""
+    started = set()
+    for line in lines:
+        if line.event == "start" and line.node not in started:
+            started.add(line.node)
+            if _holds_something(line.shown):
+                return False
+        if len(started) == len(header.nodes):
+            break
+    return True
+
+
 def _holds_something(shown: Shown) -> bool:
     return (shown.term, shown.voted_for, shown.last_log_index) != (0, None, 0) and not impossible(shown)
 
@@ -98,8 +111,6 @@ def impossible(shown: Shown) -> tuple[str, str] | None:
     if max(shown.commit_index, shown.snapshot_index or 0) > last:
         name = "commit_index" if shown.commit_index > last else "snapshot_index"
         return f"{name} <= last_log_index", f"{name} {getattr(shown, name)}, but its log ends at entry {last}"
-    if last > MOST_ENTRIES:
-        return f"last_log_index <= {MOST_ENTRIES}", f"{last:,} entries; Ionian can check logs that begin with up to {MOST_ENTRIES:,}"
     return None
 
 

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple, TypeAlias
@@ -19,7 +18,8 @@ MOST_NODES = 15
 """The spec enumerates majorities, and their number doubles with each node."""
 MOST_JOINT_VOTERS = 9
 """The same for a joint configuration, where each majority of the one side goes with each of the other."""
-LONGEST_NAME = 40
+LONGEST_NAME = 300
+"""Room for any host name, with a scheme and a port."""
 LIMIT = 1 << 40
 """Terms and indexes must be below this value."""
 ROLES = ("follower", "candidate", "leader")
@@ -32,6 +32,7 @@ NO_HEADER = f"""the first line must be a header. Copy this one, and put in the n
   {{"format": "{NAME}", "version": {VERSION}, "nodes": ["a", "b", "c"]}}"""
 NOTE = "note"
 """A field for the user's own data."""
+HEADER_FIELDS = ("format", "version", "nodes", "voters", "commit_quorum", "own_vote", "appends", "writes", NOTE)
 
 NodeName: TypeAlias = str | int
 
@@ -118,21 +119,16 @@ class Line(NamedTuple):
         return self.state
 
 
-def is_header(source: str) -> bool:
-    """Whether a line has a `format` field, as every header does."""
-    try:
-        found = json.loads(source)
-    except (ValueError, RecursionError):
-        return False
-    return isinstance(found, dict) and "format" in found
-
-
 def read_header(line: int, source: str) -> Header:
     """Decode the first line. Raises BadLine if it is not a header of this format."""
-    found = json_object(line, source)
+    return decode_header(line, json_object(line, source))
+
+
+def decode_header(line: int, found: Mapping[str, Any]) -> Header:
+    """The same for the line's JSON object."""
     if found.get("format") != NAME:
         raise BadLine(line, NO_HEADER)
-    _known(line, found, ("format", "version", "nodes", "voters", "commit_quorum", "own_vote", "appends", "writes", NOTE))
+    _known(line, found, HEADER_FIELDS)
     if (version := number(line, found, "version")) != VERSION:
         raise BadLine(line, "version", f"must be {VERSION}; got {version}")
     nodes = field(line, found, "nodes", list)
@@ -165,12 +161,15 @@ class Decoder:
 
     def line(self, line: int, position: int, source: str) -> Line:
         """Decode one event. Raises BadLine, which names the wrong field."""
-        found = json_object(line, source)
+        return self.event(line, position, json_object(line, source))
+
+    def event(self, line: int, position: int, found: Mapping[str, Any]) -> Line:
+        """The same for the line's JSON object."""
         event = one_of(line, found, "event", EVENTS)
         if event in OF_WRITES and not self.header.writes_logged:
             raise BadLine(line, "event", f'"{event}" needs "writes": "logged" in the header')
         node = self.node(line, found, "node")
-        _known(line, found, _FIELDS[event])
+        _known(line, found, FIELDS[event])
         state = self.state(line, found) if event in WITH_STATE else None
         message = None
         if event in WITH_MESSAGE:
@@ -188,7 +187,7 @@ class Decoder:
     def node(self, line: int, found: Mapping[str, Any], name: str, where: str = "") -> int:
         """Decode the name of a node. Raises BadLine, as all methods do."""
         value = found.get(name)
-        place = self.place.get(value) if isinstance(value, str | int) and value is not True and value is not False else None
+        place = self.place.get(value) if isinstance(value, (str, int)) and type(value) is not bool else None
         if place is None:
             must = "must be a node from the header" + (", or null" if name == "voted_for" else "")
             alike = next((f"; did you mean {quoted(known)}?" for known in self.place if str(known) == str(value)), "")
@@ -213,7 +212,7 @@ class Decoder:
         """Decode a message."""
         where = "message."
         kind = one_of(line, found, "kind", tuple(MESSAGES), where)
-        _known(line, found, _MESSAGE_FIELDS[kind], where)
+        _known(line, found, MESSAGE_FIELDS[kind], where)
         source, target = self.node(line, found, "from", where), self.node(line, found, "to", where)
         if source == target:
             raise BadLine(line, "message.to", f"must be another node than the sender; got {quoted(found['to'])}")
@@ -258,7 +257,10 @@ def _known(line: int, found: Mapping[str, Any], fields: Collection[str], where: 
 
 def _count(line: int, found: Mapping[str, Any], name: str, where: str = "") -> int:
     """A term or an index."""
-    if found.get(name) == -1 and name.endswith("index"):
+    value = found.get(name)
+    if type(value) is int and 0 <= value < LIMIT:
+        return value
+    if value == -1 and name.endswith("index"):
         raise BadLine(line, where + name, "must be 0 or more; got -1. The first entry has index 1, and an empty log has last_log_index 0")
     value = number(line, found, name, where)
     if value >= LIMIT:
@@ -293,8 +295,10 @@ MESSAGES: Final[dict[str, dict[str, _Read]]] = {
 }
 """The kinds of messages. For each kind: its fields besides `from`, `to` and `term`, with their decoders."""
 
-_MESSAGE_FIELDS: Final = {kind: frozenset(("kind", "from", "to", "term", *fields)) for kind, fields in MESSAGES.items()}
-_FIELDS: Final = {
-    event: {"event", "node", NOTE} | ({*STATE_FIELDS, "entries"} if event in WITH_STATE else set()) | ({"message"} if event in WITH_MESSAGE else set())
+MESSAGE_FIELDS: Final = {kind: frozenset(("kind", "from", "to", "term", *fields)) for kind, fields in MESSAGES.items()}
+FIELDS: Final = {
+    event: frozenset(("event", "node", NOTE))
+    | ({*STATE_FIELDS, "entries"} if event in WITH_STATE else set())
+    | ({"message"} if event in WITH_MESSAGE else set())
     for event in EVENTS
 }

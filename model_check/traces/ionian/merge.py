@@ -10,33 +10,35 @@ Such a line waits as long as another file can go on.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack
 from pathlib import Path
 
-from model_check.behaviour.input_lines import BadLine, at_its_place
-from model_check.traces.file import TraceFile
-from model_check.traces.ionian.lines import NOTE, Decoder, Header, Line, Message, Shown, is_header, read_header
+from model_check.behaviour.input_lines import InputError, at_its_place
+from model_check.behaviour.inputs.file import InputFile, readable
+from model_check.behaviour.inputs.log_lines import Fields
+from model_check.traces.ionian.lines import NOTE, Line, Message, Shown
+from model_check.traces.ionian.logged import LoggedTrace
 
 
 class _Log:
     """The files of one node, or of one process with several nodes, in their order."""
 
-    def __init__(self, decoder: Decoder) -> None:
-        self.decoder = decoder
-        self.files: list[TraceFile] = []
+    def __init__(self, first: LoggedTrace) -> None:
+        self.first = first
+        self.files: list[InputFile] = []
         self.nodes: set[int] = set()
         self.length = self.taken = 0
-        self.next: tuple[Line, str] | None = None
+        self.next: tuple[Line, Fields] | None = None
         self._last: dict[int, Shown] = {}
         """The state in each node's last line that was taken."""
 
-    def lines(self, *files: TraceFile) -> Iterator[tuple[Line, str]]:
-        """The events of some files, each with its text. A line without a note gets its place as one."""
+    def lines(self, *files: InputFile) -> Iterator[tuple[Line, Fields]]:
+        """The events of some files, each with its fields. A line without a note gets its place as one."""
         for file in files:
             with at_its_place(file.path):
-                for position, (number, text) in enumerate(file):
-                    if position or not is_header(text):
-                        yield self.decoder.line(number, position, text), _with_note(text, f"{file.path}:{number}")
+                for line, fields in LoggedTrace(file, self.first).with_fields():
+                    yield line, {NOTE: f"{file.path}:{line.number}"} | fields
 
     def begin(self) -> None:
         """Go to the first line."""
@@ -60,19 +62,27 @@ class _Log:
         return (shown.term, shown.voted_for, shown.last_log_index) == (before.term, before.voted_for, before.last_log_index)
 
 
-def _with_note(text: str, note: str) -> str:
-    return text if f'"{NOTE}"' in text else f'{{"{NOTE}": {json.dumps(note)}, {text.lstrip()[1:]}'
-
-
-def merge(paths: Sequence[Path]) -> Iterator[str]:
+def merge(paths: Sequence[Path], was_read: Callable[[InputFile], object] = lambda _: None) -> Iterator[str]:
     """The lines of one trace. Files with the same node are read one after the other, in the order given.
 
+    `was_read` gets each file, which then knows what was left out of it.
     Raises InputError if a file cannot be read, or if its header differs from that of the first file.
     """
-    files = [TraceFile(path) for path in paths]
-    header = _common_header(files)
-    yield next(iter(files[0]))[1]
-    logs, sent_later = _read(files, Decoder(header))
+    with ExitStack() as stack:
+        files = []
+        for path in paths:
+            with at_its_place(path):
+                files.append(stack.enter_context(readable(path)))
+        with at_its_place(paths[0]):
+            first = LoggedTrace(files[0])
+        logs, sent_later = _read(files, first)
+        for file in files:
+            was_read(file)
+        yield json.dumps(first.header_fields)
+        yield from map(json.dumps, _in_order(logs, sent_later))
+
+
+def _in_order(logs: list[_Log], sent_later: set[Message]) -> Iterator[Fields]:
     sent: set[Message] = set()
 
     def waits(line: Line, log: _Log) -> tuple[int, float]:
@@ -81,37 +91,27 @@ def merge(paths: Sequence[Path]) -> Iterator[str]:
         return 2 if is_early else int(not log.explains(line)), log.taken / log.length
 
     while heads := [(*log.next, log) for log in logs if log.next is not None]:
-        line, text, log = min(heads, key=lambda head: waits(head[0], head[2]))
+        line, fields, log = min(heads, key=lambda head: waits(head[0], head[2]))
         if line.event == "send" and line.message is not None:
             sent.add(line.message)
         log.take(line)
-        yield text
+        yield fields
 
 
-def _common_header(files: Sequence[TraceFile]) -> Header:
-    """The header of the first file. A file that continues another one needs none."""
-    with at_its_place(files[0].path):
-        header = read_header(*next(iter(files[0]), (1, "")))
-    for file in files[1:]:
-        with at_its_place(file.path):
-            number, text = next(iter(file), (1, ""))
-            if is_header(text) and read_header(number, text) != header:
-                raise BadLine(number, f"the header must be the same as in {files[0].path}")
-    return header
-
-
-def _read(files: Sequence[TraceFile], decoder: Decoder) -> tuple[list[_Log], set[Message]]:
+def _read(files: Sequence[InputFile], first: LoggedTrace) -> tuple[list[_Log], set[Message]]:
     """The logs, each at its first line, and all messages that are sent in any of them."""
     logs: list[_Log] = []
     sent: set[Message] = set()
     for file in files:
-        part = _Log(decoder)
+        part = _Log(first)
         for line, _ in part.lines(file):
             part.nodes.add(line.node)
             part.length += 1
             if line.event == "send" and line.message is not None:
                 sent.add(line.message)
         file.check_complete()
+        if not part.length and file.skipped.lines:
+            raise InputError(f"{file.path}: no events found, only other output")
         log = next((log for log in logs if log.nodes & part.nodes), None)
         if log is None:
             log = part

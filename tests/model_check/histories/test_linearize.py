@@ -63,7 +63,7 @@ def test_a_file_that_is_no_history(files, tmp_path, capsys) -> None:
     assert linearize(files["stale"], files["broken"], options=("--json", str(out))) == 2
     shown, error = capsys.readouterr()
     assert shown == ""
-    assert error.startswith(f"error: {files['broken']}:3: not a JSON object: ")
+    assert error.startswith(f"error: {files['broken']}:3: the line is not a JSON object")
     assert error.count("\n") == 1
     assert not out.exists()
 

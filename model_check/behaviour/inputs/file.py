@@ -1,0 +1,216 @@
+"""A user's file as text, however it is compressed or encoded, and wherever it comes from."""
+
+from __future__ import annotations
+
+import gzip
+import io
+import json
+import re
+import sys
+import tempfile
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, nullcontext
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from model_check.behaviour.input_lines import LONGEST_LINE, BadLine, InputError, at_its_place, quoted
+from model_check.behaviour.wording import abridged, counted, listed
+
+if TYPE_CHECKING:
+    from _typeshed import WriteableBuffer
+
+LONGEST_FILE = 1 << 31
+"""In characters, after decompression."""
+LONGEST_DOCUMENT = 1 << 28
+"""The same for a file that is read as a whole."""
+STANDARD_INPUT = Path("-")
+_FIELDS_SHOWN = 8
+_NO_TEXT = re.compile("[\udc80-\udcff]")
+
+
+@dataclass(frozen=True)
+class Skipped:
+    """What a reader left out: lines of other output, and fields that the format does not have."""
+
+    lines: int = 0
+    first_line: int | None = None
+    fields: tuple[str, ...] = ()
+
+    def __bool__(self) -> bool:
+        return bool(self.lines or self.fields)
+
+    def __str__(self) -> str:
+        parts = []
+        if self.lines:
+            parts.append(f"{counted(self.lines, 'other line')}, from line {self.first_line}")
+        if self.fields:
+            names = abridged([quoted(name) for name in self.fields], _FIELDS_SHOWN)
+            parts.append(f"the field{'s' * (len(names) > 1)} {listed(names)}")
+        return "; ".join(parts)
+
+    def to_json(self) -> dict[str, object]:
+        """The key for a JSON result; none if nothing was skipped."""
+        found = {"lines": self.lines, "first_line": self.first_line, "fields": list(self.fields)}
+        return {"skipped": found} if self else {}
+
+
+class _Decompressed(io.RawIOBase):
+    """The contents of a .gz file, as far as it is complete. The file of a killed process may break off."""
+
+    def __init__(self, file: gzip.GzipFile) -> None:
+        self.file, self.begun, self.breaks_off = file, False, False
+
+    def readable(self) -> bool:
+        """True; the surrounding buffer requires this method."""
+        return True
+
+    def readinto(self, buffer: WriteableBuffer) -> int:
+        """Read the next bytes; 0 at the end, even if the archive is incomplete."""
+        target = memoryview(buffer)
+        try:
+            data = self.file.read1(len(target))
+        except EOFError:
+            if not self.begun:
+                raise
+            self.breaks_off = True
+            return 0
+        self.begun = True
+        target[: len(data)] = data
+        return len(data)
+
+    def close(self) -> None:
+        """Close the file, too."""
+        self.file.close()
+        super().close()
+
+
+class InputFile:
+    """The lines of a file that are not blank, numbered from 1. It can be read several times.
+
+    Other output in a log need not be text. So a reader calls `check_text` for the lines it uses.
+
+    Attributes:
+        path: The file, as the user names it.
+        content: The file that is read.
+        unended: The number of a last line without a line break, known once that line is read.
+        cut_off: That number, if a reader has found the line incomplete and left it out.
+        breaks_off: Whether the file is a compressed one without its end, known at the end.
+    """
+
+    def __init__(self, path: Path, content: Path | None = None) -> None:
+        self.path, self.content = path, content or path
+        self.unended: int | None = None
+        self.cut_off: int | None = None
+        self.breaks_off = False
+        self.skipped_fields: dict[str, None] = {}
+        self._skipped_lines = self._first_skipped = self._last_skipped = 0
+
+    def __iter__(self) -> Iterator[tuple[int, str]]:
+        number = total = 0
+        with self._open() as file:
+            while text := file.readline(LONGEST_LINE + 1):
+                number += 1
+                total += len(text)
+                if len(text) > LONGEST_LINE:
+                    raise BadLine(number, f"the line is longer than {LONGEST_LINE:,} bytes")
+                if total > LONGEST_FILE:
+                    raise BadLine(number, f"the file is longer than {LONGEST_FILE:,} bytes; split it")
+                if text[-1] != "\n":
+                    self.unended = number
+                if text := text.removeprefix("\ufeff").strip():
+                    yield number, text
+
+    def head(self, length: int) -> str:
+        """The first characters."""
+        with self._open() as file:
+            return file.read(length)
+
+    def text(self) -> str:
+        """The whole file."""
+        text = self.head(LONGEST_DOCUMENT + 1)
+        if len(text) > LONGEST_DOCUMENT:
+            raise InputError(f"{self.path}: the file is longer than {LONGEST_DOCUMENT:,} bytes")
+        self.check_complete()
+        return text.replace("\r\n", "\n")
+
+    def skip(self, number: int) -> None:
+        """Note that a line is other output. A line that is read again counts once."""
+        if number > self._last_skipped:
+            self._skipped_lines += 1
+            self._first_skipped, self._last_skipped = self._first_skipped or number, number
+
+    @property
+    def skipped(self) -> Skipped:
+        """What was left out so far."""
+        return Skipped(self._skipped_lines, self._first_skipped or None, tuple(self.skipped_fields))
+
+    def check_complete(self) -> None:
+        """Raise InputError if a compressed file breaks off: nobody knows how much is missing."""
+        if self.breaks_off:
+            advice = "copy it again, or unpack it with `gzip -dc` to check what is there"
+            raise InputError(f"{self.path}: the compressed file ends too early; {advice}")
+
+    @contextmanager
+    def _open(self) -> Iterator[io.TextIOWrapper]:
+        with self.content.open("rb") as file:
+            is_compressed = file.peek(2)[:2] == b"\x1f\x8b"
+            archive = _Decompressed(gzip.GzipFile(fileobj=file)) if is_compressed else None
+            data = io.BufferedReader(archive) if archive else file
+            head = data.peek(io.DEFAULT_BUFFER_SIZE)
+            encoding = json.detect_encoding(head)
+            errors = "surrogateescape" if encoding.startswith("utf-8") else "replace"
+            # Lines are counted as `sed` counts them, unless only carriage returns end them.
+            newline = None if b"\r" in head and b"\n" not in head else "\n"
+            with io.TextIOWrapper(data, encoding, errors, newline) as text:
+                yield text
+            self.breaks_off |= archive is not None and archive.breaks_off
+
+
+class _GivenLines(InputFile):
+    def __init__(self, lines: Iterable[tuple[int, str]]) -> None:
+        super().__init__(STANDARD_INPUT)
+        self._lines = {number: text for number, text in lines if text}
+
+    def __iter__(self) -> Iterator[tuple[int, str]]:
+        return iter(self._lines.items())
+
+    def head(self, length: int) -> str:
+        numbers = range(1, max(self._lines, default=0) + 1)
+        return "".join(f"{self._lines.get(number, '')}\n" for number in numbers)[:length]
+
+
+def as_file(lines: Iterable[tuple[int, str]]) -> InputFile:
+    """Numbered lines as a file, unless they are one."""
+    return lines if isinstance(lines, InputFile) else _GivenLines(lines)
+
+
+def check_text(number: int, text: str) -> None:
+    """Raise BadLine if a text that begins in this line has bytes that are not UTF-8."""
+    if not text.isascii() and (found := _NO_TEXT.search(text)):
+        raise BadLine(number + text.count("\n", 0, found.start()), "the line is not UTF-8 text")
+
+
+@contextmanager
+def readable(path: Path) -> Iterator[InputFile]:
+    """A file that can be read several times. Standard input (`-`) or a pipe is copied first."""
+    if path != STANDARD_INPUT and not path.is_fifo():
+        yield InputFile(path)
+        return
+    with tempfile.TemporaryDirectory() as folder:
+        copy = Path(folder, "input")
+        opened = nullcontext(sys.stdin.buffer) if path == STANDARD_INPUT else path.open("rb")
+        with opened as source, copy.open("wb") as target:
+            while target.tell() <= LONGEST_FILE and (data := source.read(LONGEST_LINE)):
+                target.write(data)
+        if copy.stat().st_size > LONGEST_FILE:
+            raise InputError(f"{path}: the input is longer than {LONGEST_FILE:,} bytes; split it")
+        yield InputFile(path, copy)
+
+
+def read_text(path: Path) -> str:
+    """The whole text of a file. Raises InputError."""
+    with at_its_place(path), readable(path) as file:
+        text = file.text()
+        check_text(1, text)
+    return text

@@ -1,0 +1,123 @@
+"""Finds the JSON objects of a format among the lines of a log.
+
+An object may stand alone, after a prefix, in a field of the logger's own object, or in a quoted
+message. A line without such an object is other output, unless it shows remains of one.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Any, TypeAlias
+
+from model_check.behaviour.input_lines import BadLine, strict_json
+from model_check.behaviour.inputs.file import InputFile, check_text
+
+Fields: TypeAlias = dict[str, Any]
+
+NO_OBJECT = "the line is not a JSON object; write one complete object in each line"
+_BEGINNING = re.compile(r'\{\s*"|(?<==)"')
+"""Of an object, or of a quoted value in `key="value"`."""
+_LENIENT = json.JSONDecoder()
+_DEEPEST, _MOST_FAILURES = 3, 20
+
+
+@dataclass(frozen=True)
+class Records:
+    """How to recognize the objects of a format.
+
+    Attributes:
+        is_record: Whether an object is meant as one, even if it is malformed.
+        remains: Finds a piece of one in a text that is not JSON.
+        names: A line with no other fields than these is a record, too.
+        parse_float: Reads a number with a fraction.
+    """
+
+    is_record: Callable[[Fields], bool]
+    remains: re.Pattern[str]
+    names: frozenset[str]
+    parse_float: Callable[[str], object] = float
+
+    def of_file(self, file: InputFile) -> Iterator[tuple[int, Fields]]:
+        """The records with their line numbers. The file notes what is left out. Raises BadLine."""
+        has_any = False
+        for number, text in file:
+            if has_any and number == file.unended and _ends_within_object(text):
+                file.cut_off = number
+            elif (record := self.of_line(number, text, file.skipped_fields)) is None:
+                file.skip(number)
+            else:
+                has_any = True
+                yield number, record
+
+    def of_line(self, number: int, text: str, skipped: dict[str, None]) -> Fields | None:
+        """The record in a line; None for other output. Adds the fields around it to `skipped`."""
+        if text[0] == "{" and text.isascii():
+            try:
+                found: Fields = strict_json(number, text, self.parse_float)
+                if self.is_record(found) or (self.names and found.keys() <= self.names):
+                    return found
+            except (ValueError, RecursionError, BadLine):
+                pass  # that is a fault only if the line is meant as a record
+        try:
+            records = list(self._in_text(number, text, skipped, 0))
+        except (ValueError, RecursionError):
+            check_text(number, text)
+            raise BadLine(number, NO_OBJECT) from None
+        if len(records) > 1:
+            raise BadLine(number, f"the line has {len(records)} objects; write one in each line")
+        return records[0] if records else None
+
+    def _in_text(self, number: int, text: str, skipped: dict[str, None], depth: int) -> Iterator[Fields]:
+        """Raises ValueError if the text has a damaged record."""
+        rest, done, has_record = [], 0, False
+        for start, end, value in _values(text):
+            rest.append(text[done:start])
+            done = end
+            if any(self._in_value(number, value, {}, depth)):
+                has_record = True
+                check_text(number, text[start:end])
+                exact = strict_json(number, text[start:end], self.parse_float)
+                yield from self._in_value(number, exact, skipped, depth)
+        others = " ".join([*rest, text[done:]])
+        is_torn = has_record and ('{"' in others or others.count("{") != others.count("}"))
+        if is_torn or self.remains.search(others) or (depth == 0 and others.startswith('{"')):
+            raise ValueError(text)
+
+    def _in_value(self, number: int, value: object, skipped: dict[str, None], depth: int) -> Iterator[Fields]:
+        if isinstance(value, str) and '"' in value:
+            yield from self._in_text(number, value, skipped, depth + 1)
+        elif isinstance(value, dict) and self.is_record(value):
+            yield value
+        elif isinstance(value, dict) and depth < _DEEPEST:
+            for name, inner in value.items():
+                for record in self._in_value(number, inner, skipped, depth + 1):
+                    skipped.update(dict.fromkeys(other for other in value if other != name))
+                    yield record
+
+
+def _values(text: str) -> Iterator[tuple[int, int, object]]:
+    """The objects and quoted values in a text, each with its beginning and its end."""
+    end = failures = 0
+    while failures < _MOST_FAILURES and (found := _BEGINNING.search(text, end)):
+        try:
+            value, end = _LENIENT.raw_decode(text, found.start())
+        except json.JSONDecodeError:
+            end, failures = found.start() + 1, failures + 1
+        else:
+            yield found.start(), end, value
+
+
+def _ends_within_object(text: str) -> bool:
+    """Whether a line lacks nothing but its end, as a killed process leaves it."""
+    end = 0
+    while found := _BEGINNING.search(text, end):
+        try:
+            _, end = _LENIENT.raw_decode(text, found.start())
+        except json.JSONDecodeError as error:
+            return error.msg.startswith("Unterminated") or not re.search(r'[\s,:"{}]', text[error.pos :])
+        except (ValueError, RecursionError):
+            return False
+    return text.endswith("{") and end == 0

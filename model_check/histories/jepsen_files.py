@@ -1,0 +1,152 @@
+"""Finds the events in the files of Jepsen, Knossos and Maelstrom: maps in EDN, or lines of a log."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from model_check.behaviour.input_lines import BadLine
+from model_check.behaviour.inputs.file import InputFile, check_text
+from model_check.behaviour.inputs.spelling import known_fields
+from model_check.histories.edn import CLOSING, Edn, EdnError, Keyword, Reader, Unfinished
+
+NEMESIS = "nemesis"
+
+_NAME = re.compile(r"[\w.*+!?<>=/-]{1,60}", re.ASCII)
+_TYPE = ":(?:invoke|ok|fail|info)"
+_LOGGER = r"jepsen\.(?:util|print)\b:?\s+(?:-\s+)?"
+_LOGGED = re.compile(
+    rf"(?:^|{_LOGGER}|\s(?=\S{{1,20}}\s+{_TYPE}\s))"
+    rf"(\d{{1,19}}|:{NEMESIS})\s+:({_NAME.pattern})\s+:({_NAME.pattern})\s+(\S.*)",
+    re.ASCII,
+)
+_LOGGED_REMAINS = re.compile(
+    rf"(?:^|{_LOGGER})\d+\s+:|{_LOGGER}\d+$|(?<!:type ){_TYPE}\s+:(?:read|write|cas|get|put|append)\b"
+    r"|\t:(?:read|write|cas|get|put|append)\t"
+)
+_MAP = re.compile(r"(?:#[\w./]{1,80}\s*)?\{\s*:")
+_COLLECTION = re.compile(r"[\[(](?:\s|;.*)*+[{#\])]")
+_MAP_REMAINS = re.compile(r":(?:process|type|f|value|time|index)\b|^\{|^[^{]*\}")
+_REQUIRED = frozenset(("process", "type", "f"))
+_KEYS = _REQUIRED | {"key", "value"}
+_OF_JEPSEN = frozenset(("index", "time", "error", "exception"))
+
+
+@dataclass(frozen=True, slots=True)
+class Event:
+    """An invocation or a completion. The process connects the two."""
+
+    line: int
+    process: str
+    type: str
+    function: str
+    key: Edn
+    value: Edn
+
+
+def logged_events(file: InputFile) -> Iterator[Event]:
+    """The lines `PROCESS :TYPE :FUNCTION VALUE`, with any prefix, and perhaps an error at the end."""
+    has_any = False
+    for line, text in file:
+        try:
+            event = _logged_event(line, text)
+        except BadLine:
+            if not has_any or line != file.unended:
+                raise
+            file.cut_off = line
+            continue
+        if event is None:
+            file.skip(line)
+        else:
+            has_any = True
+            yield event
+
+
+def _logged_event(line: int, text: str) -> Event | None:
+    found = _LOGGED.search(text)
+    if _LOGGED_REMAINS.search(text if found is None else f"{text[: found.start(1)]}. {found[4]}"):
+        raise BadLine(line, "not an event; expected PROCESS :TYPE :FUNCTION VALUE, one in each line")
+    if found is None:
+        return None
+    check_text(line, found[4])
+    process, type_, function, value = found.groups()
+    if process == f":{NEMESIS}":
+        return Event(line, NEMESIS, type_, function, None, None if value == "nil" else value.strip('"'))
+    try:
+        return Event(line, process, type_, function, None, Reader(value).form())
+    except EdnError as error:
+        raise BadLine(line, f"cannot be read: {error}") from None
+
+
+def stored_events(file: InputFile) -> Iterator[Event]:
+    """The maps of a `history.edn`: one after the other, or in a vector or a list."""
+    last_index = -1
+    for line, form in _forms(file):
+        if not isinstance(form, dict):
+            raise _no_event(line)
+        own = {name: value for name, value in form.items() if name not in _OF_JEPSEN}
+        index = form.get("index")
+        if type(index) is int and index >= 0:
+            if index < last_index:
+                raise BadLine(line, f":index {index} comes after :index {last_index}; sort the events by :index")
+            last_index = index
+        yield _stored_event(line, known_fields(line, own, _KEYS, file.skipped_fields))
+
+
+def _forms(file: InputFile) -> Iterator[tuple[int, Edn]]:
+    reader = Reader(file.text())
+    line, closing, has_any = 1, "", False
+    try:
+        while (first := reader.peek()) or closing:
+            line, start = reader.line, reader.at
+            if closing and first == closing:
+                reader.at, closing = start + 1, ""
+            elif closing or _MAP.match(reader.text, start) or reader.text[start : start + 2] == "{":
+                form, has_any = reader.form(), True
+                check_text(line, reader.text[start : reader.at])
+                yield line, form
+            elif _COLLECTION.match(reader.text, start):
+                reader.at, closing = start + 1, CLOSING[first]
+            else:
+                _pass_other_output(reader, file)
+    except EdnError as error:
+        is_last_line = line == reader.text.count("\n") + 1
+        if not (isinstance(error, Unfinished) and has_any and is_last_line and not closing):
+            raise BadLine(line, f"cannot be read: {error}") from None
+        file.cut_off = line
+
+
+def _pass_other_output(reader: Reader, file: InputFile) -> None:
+    """Go to the event after a logger's prefix, or else to the next line."""
+    end = reader.text.find("\n", reader.at)
+    text = reader.text[reader.at : end] if end >= 0 else reader.text[reader.at :]
+    event = _MAP.search(text) if ":process" in text else None
+    other = text[: event.start()] if event else text
+    if _MAP_REMAINS.search(other):
+        raise _no_event(reader.line)
+    if event is None:
+        file.skip(reader.line)
+    reader.at += len(other)
+
+
+def _stored_event(line: int, event: dict[str, Edn]) -> Event:
+    if not event.keys() >= _REQUIRED:
+        raise _no_event(line)
+    process, type_, function = event["process"], event["type"], event["f"]
+    if type(process) is not int and not _is_name(process):
+        raise BadLine(line, ":process must be an integer or a keyword")
+    if process != NEMESIS and not (_is_name(type_) and _is_name(function)):
+        raise BadLine(line, ":type and :f must be keywords, such as :invoke and :get")
+    needs_value = ("read", "get") if type_ == "ok" else ("write", "put") if type_ == "invoke" else ()
+    if "value" not in event and function in needs_value and process != NEMESIS:
+        raise BadLine(line, f":value is missing in this :{function}; write nil for no value")
+    return Event(line, str(process), str(type_), str(function), event.get("key"), event.get("value"))
+
+
+def _is_name(form: Edn) -> bool:
+    return isinstance(form, Keyword) and _NAME.fullmatch(form) is not None
+
+
+def _no_event(line: int) -> BadLine:
+    return BadLine(line, "not an event; expected {:process 0, :type :invoke, :f :read, :value nil}")

@@ -1,0 +1,66 @@
+"""Finds the trace lines of etcd's library in a log, and brings them into the library's spelling."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from model_check.behaviour.input_lines import BadLine
+from model_check.behaviour.inputs.detection import field_pattern
+from model_check.behaviour.inputs.log_lines import Fields, Records
+from model_check.behaviour.inputs.spelling import as_flag, as_integer, as_word, known_fields
+
+_PARTS = {
+    "event": frozenset(("name", "nid", "state", "role", "log", "conf", "msg", "prop")),
+    "state": frozenset(("term", "vote", "commit")),
+    "msg": frozenset(("type", "term", "from", "to", "entries", "logTerm", "index", "commit", "vote", "reject", "rejectHint")),
+    "prop": frozenset(("cc", "match", "next")),
+    "cc": frozenset(("changes", "newconf")),
+    "changes": frozenset(("action", "nid")),
+}
+"""The fields of each object in a line."""
+_OUTER = frozenset(("tag", "event"))
+_NODES = frozenset(("nid", "vote", "from", "to", "conf", "newconf"))
+
+
+def _is_record(found: Fields) -> bool:
+    if found.get("tag") == "trace":
+        return True
+    inner = [{*map(str.lower, value)} for value in found.values() if isinstance(value, dict)]
+    return any({"nid", "state", "conf"} <= names for names in inner)
+
+
+_PIECES = f"{field_pattern('tag', 'trace')}|{field_pattern('nid|conf|rejectHint|newconf')}"
+RECORDS = Records(_is_record, re.compile(_PIECES, re.IGNORECASE), frozenset())
+
+
+def outer_fields(line: int, found: Fields, skipped: dict[str, None]) -> Fields:
+    """A line without the fields of its logger. Raises BadLine if its tag is wrong."""
+    outer = known_fields(line, found, _OUTER, skipped)
+    if as_word(outer.get("tag"), ["trace"]) != "trace":
+        raise BadLine(line, 'the line has an event, so it must have "tag": "trace"')
+    return outer
+
+
+def has_other_fields(event: Fields) -> bool:
+    """Whether an event, or an object in it, has a field that the library does not write."""
+    waiting = [("event", event)]
+    for name, part in waiting:
+        if not part.keys() <= _PARTS[name]:
+            return True
+        waiting += [(key, value) for key, value in part.items() if type(value) is dict and key in _PARTS]
+    return False
+
+
+def plain(line: int, path: str, value: Any, words: tuple[str, ...], skipped: dict[str, None]) -> Any:
+    """The value of a field, such as `event.state`. What is wrong with it stays, for the decoder."""
+    name = path.rpartition(".")[2]
+    if isinstance(value, dict) and name in _PARTS:
+        kept = known_fields(line, value, _PARTS[name], skipped, where=f"{path}.")
+        return {key: plain(line, f"{path}.{key}", inner, words, skipped) for key, inner in kept.items()}
+    if isinstance(value, list) and name in ("conf", "newconf", "changes"):
+        inner_path = {"conf": "newconf", "newconf": "nid"}.get(name, path)
+        return [v if name == "changes" and isinstance(v, list) else plain(line, inner_path, v, words, skipped) for v in value]
+    if name in _NODES:
+        return str(as_integer(value)) if type(as_integer(value)) is int else value
+    return as_word(as_flag(as_integer(value)), words)
