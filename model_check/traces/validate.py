@@ -55,7 +55,7 @@ def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
     from model_check.traces.ionian.checker import TraceChecker  # noqa: PLC0415  # as above
 
     # From empty disks, a valid log is no longer than its file. Such a trace is checked while it is read.
-    real = [] if not goes_on and begins_empty(header, trace) else list(monitor.watching(trace))
+    real = [] if begins_empty(header, trace) else list(monitor.watching(trace))
     spans = [*short_logs.spans_of_lines(real)]
 
     def validate(short: Shortening, goes_on: bool, most_steps: int = 0, count: int | None = None, read: Iterable[Line] = trace) -> Result:

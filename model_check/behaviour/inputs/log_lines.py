@@ -83,6 +83,7 @@ class Records:
                 yield from self._in_value(number, exact, skipped, depth)
         others = " ".join([*rest, text[done:]])
         is_torn = has_record and ('{"' in others or others.count("{") != others.count("}"))
+        is_torn |= '":' in others and others.count("}") > others.count("{")
         if is_torn or self.remains.search(others) or (depth == 0 and others.startswith('{"')):
             raise ValueError(text)
 
