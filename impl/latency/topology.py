@@ -7,7 +7,7 @@ and `placement` (for each number of nodes, the region of each node). `docs/simul
 from __future__ import annotations
 
 import tomllib
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from pathlib import Path
@@ -19,6 +19,8 @@ MICROSECONDS = 1000
 """In a millisecond. All times here are whole microseconds, so that sums are exact."""
 FEWEST_NODES, MOST_NODES = 3, 99
 _LONGEST_MS = 3_600_000
+_NOISE = 100
+"""Two measurements of any round trip may differ by so many microseconds."""
 _FOLDER = Path(__file__).with_name("topologies")
 _KEYS = ("regions", "round_trip_ms", "jitter_ms", "placement")
 
@@ -69,15 +71,19 @@ def shipped() -> tuple[str, ...]:
     return tuple(sorted(file.stem for file in _FOLDER.glob("*.toml")))
 
 
-def find_topology(reference: str) -> Topology:
-    """A shipped topology by its name, or one from a file.
+def _read(file: Path) -> str:
+    return file.read_text(encoding="utf-8-sig")
+
+
+def find_topology(reference: str, read: Callable[[Path], str] = _read) -> Topology:
+    """A shipped topology by its name, or one from a file. `read` gives the text of a file.
 
     Raises:
         LatencyError: The file does not exist, or is malformed.
     """
     file = _FOLDER / f"{reference}.toml" if reference in shipped() else Path(reference)
     try:
-        text = file.read_text(encoding="utf-8")
+        text = read(file)
     except FileNotFoundError:
         raise LatencyError(f"{reference}: no such file; give one, or {', '.join(shipped())}") from None
     except UnicodeDecodeError:
@@ -99,7 +105,7 @@ def parse(text: str, name: str) -> Topology:
 
 
 def microseconds(milliseconds: Decimal) -> int:
-    """A time in whole microseconds. Raises ValueError with the reason if this is not possible."""
+    """A time, rounded to microseconds. Raises ValueError with the reason if this is not possible."""
     if not milliseconds.is_finite():
         raise ValueError(f"{milliseconds} is not a number of milliseconds")
     if milliseconds < 0:
@@ -107,9 +113,9 @@ def microseconds(milliseconds: Decimal) -> int:
     if milliseconds > _LONGEST_MS:
         raise ValueError(f"{milliseconds} is more than an hour; times are in milliseconds")
     exact = milliseconds * MICROSECONDS
-    if exact != exact.to_integral_value():
-        raise ValueError(f"{milliseconds} is finer than a microsecond; give at most three decimals")
-    return int(exact)
+    if 0 < exact < 1:
+        raise ValueError(f"{milliseconds} is finer than a microsecond; times are in milliseconds")
+    return round(exact)
 
 
 def _zero(size: int) -> Matrix:
@@ -149,10 +155,10 @@ def _matrix(key: str, value: Any, regions: Sequence[str]) -> Matrix:
     rows = tuple(tuple(_time(f"{key}[{i}][{j}]", cell) for j, cell in enumerate(row)) for i, row in enumerate(value))
     for i in range(size):
         for j in range(i):
-            if rows[i][j] != rows[j][i]:
+            if abs(rows[i][j] - rows[j][i]) > max(_NOISE, min(rows[i][j], rows[j][i]) // 10):
                 there = f"{regions[j]} to {regions[i]} and back is {value[j][i]}, {regions[i]} to {regions[j]} and back is {value[i][j]}"
-                raise LatencyError(f"{key}: not symmetric: {there}; a round trip is the same from both ends")
-    return rows
+                raise LatencyError(f"{key}: not symmetric: {there}; they may differ by a tenth")
+    return tuple(tuple((rows[i][j] + rows[j][i]) // 2 for j in range(size)) for i in range(size))
 
 
 def _time(key: str, value: Any) -> int:

@@ -18,6 +18,7 @@ from ionian.cli.files import output_option, write_json
 from ionian.former.options import disk_option
 from ionian.report.check import console
 from ionian.report.latency import print_answer, print_heading, print_study
+from model_check.behaviour.inputs.file import read_text
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.verdict import EXIT_STATUS
 from spec.language import IonianError
@@ -60,7 +61,8 @@ def latency(*, reference: str, sizes: tuple[int, ...], jitter: bool, stats: bool
     try:
         if picture is not None:
             plot.check(picture)
-        topology = find_topology(reference)
+        is_file = reference == "-" or Path(reference).exists()
+        topology = find_topology(reference, read_text) if is_file else find_topology(reference)
         topology = topology if jitter else topology.without_jitter()
         for size in sizes:
             check(topology, size, settings)

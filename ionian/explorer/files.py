@@ -19,6 +19,9 @@ from ionian.report.page import write_page, write_recording
 from ionian.report.recording import SHOWN_STEPS, Recording
 from ionian.report.traces import recording_of
 from model_check.behaviour import itf
+from model_check.behaviour.input_lines import at_its_place
+from model_check.behaviour.inputs.detection import Format, detect
+from model_check.behaviour.inputs.file import InputFile
 from model_check.behaviour.trace import Origin, spec_reference
 from model_check.histories import MODELS, Result, check_history, read_history
 from model_check.traces.validate import check_trace
@@ -45,8 +48,9 @@ def open_file(behaviours: Behaviours, name: str, data: bytes) -> Address | Opene
     with tempfile.TemporaryDirectory() as folder:
         copy = Path(folder, "file")
         try:
-            copy.write_bytes(data := _decompressed(data))
-            return _opened(behaviours, copy, data.decode("utf-8-sig", "replace").lstrip())
+            copy.write_bytes(_decompressed(data))
+            with at_its_place(copy):
+                return _opened(behaviours, copy, InputFile(copy).text())
         except IonianError as error:
             raise IonianError(str(error).replace(str(copy), name) if str(copy) in str(error) else f"{name}: {error}") from None
 
@@ -68,14 +72,13 @@ def _decompressed(data: bytes) -> bytes:
 
 
 def _opened(behaviours: Behaviours, file: Path, text: str) -> Address | Opened:
-    first = text.partition("\n")[0]
-    if '"#meta"' not in first:
-        histories = {"jepsen": r"INFO\s+jepsen", "kv": r"\{\s*:", "ionian": r'\{.*"(invoked|fault)"\s*:'}
-        if form := next((form for form, pattern in histories.items() if re.match(pattern, first)), None):
-            model = MODELS["kv" if re.search(r'(:f :|"operation"\s*:\s*")(get|put|append)\b', text) else "register"]
-            return check_history(read_history(file, form, model), model, _SECONDS_FOR_A_HISTORY, existing_data=form == "ionian")
-        if re.search(r'"(format|event)"\s*:', first) or re.search(r'"tag"\s*:\s*"trace"', text):
-            return RecordedBehaviours(recording_of(check_trace(file, most_steps=SHOWN_STEPS)))
+    is_result = re.match(r'\s*\{\s*"(spec|implementation|version)"\s*:\s*"', text)
+    form = None if is_result else detect(InputFile(file))
+    if form is not None and form.is_history:
+        model = MODELS["kv" if re.search(r'(?i)(:(f|invoke)\s+:|"operation\\*"\s*:\s*\\*")(get|put|append)\b', text) else "register"]
+        return check_history(read_history(file, None, model), model, _SECONDS_FOR_A_HISTORY, existing_data=form is Format.HISTORY)
+    if form in (Format.TRACE, Format.ETCD) or re.match(r'\s*\{"(format|event)"', text):
+        return RecordedBehaviours(recording_of(check_trace(file, most_steps=SHOWN_STEPS)))
     match data := _as_itf(text):
         case {"#meta": {"recording": about, **others}}:
             return RecordedBehaviours(_recording(itf.parse(json.dumps({**data, "#meta": others})), about))

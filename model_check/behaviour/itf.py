@@ -182,7 +182,7 @@ def parse(text: str) -> Document:
         raise TraceError(f"not a trace: line {error.lineno}, column {error.colno}: {error.msg}{hint}") from None
     except RecursionError:
         raise TraceError("not a trace: its values are nested too deeply") from None
-    except (KeyError, TypeError, AttributeError, IndexError):
+    except (KeyError, TypeError, ValueError, AttributeError, IndexError):
         raise TraceError("not a trace that Ionian wrote: it needs `states`, and spec, scope, without, quorums and property in `#meta`.`ionian`") from None
 
 

@@ -98,8 +98,8 @@ def spec_reference(cls: type[Protocol]) -> str:
     if cls.__module__.startswith("spec."):
         return cls.__module__.split(".")[1].replace("_", "-")
     file = Path(cls.ir.place.file)
-    relative = os.path.relpath(file)
-    return f"{file if relative.startswith('..') else relative}:{cls.__name__}"
+    whole, here = Path(os.path.normpath(file.absolute())), Path.cwd()
+    return f"{whole.relative_to(here).as_posix() if whole.is_relative_to(here) else file}:{cls.__name__}"
 
 
 def quorum_texts(protocol: Protocol) -> tuple[tuple[str, str], ...]:

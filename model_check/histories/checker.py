@@ -6,7 +6,7 @@ import math
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Literal
+from typing import Any, Literal
 
 from model_check.behaviour.gate import Grounds, objection
 from model_check.histories.explain import NonLinearizable, explain
@@ -50,7 +50,7 @@ class Result:
         """The former name of `violation`."""
         return self.violation
 
-    def to_json(self) -> dict[str, object]:
+    def to_json(self) -> dict[str, Any]:
         """The result as the command line's JSON output."""
         found = {"file": self.history.file, "verdict": self.verdict, "operations": len(self.history.operations), "seconds": round(self.seconds, 6)}
         if self.history.cut_off_line:

@@ -43,7 +43,7 @@ class ExactTime(float):
 
     __lt__, __le__ = _exactly(operator.lt), _exactly(operator.le)
     __gt__, __ge__ = _exactly(operator.gt), _exactly(operator.ge)
-    __eq__, __ne__ = _exactly(operator.eq), _exactly(operator.ne)  # type: ignore[assignment]  # methods
+    __eq__, __ne__ = _exactly(operator.eq), _exactly(operator.ne)
     __hash__ = float.__hash__
 
 

@@ -43,7 +43,7 @@ def field_pattern(names: str, values: str = "") -> str:
 _SIGNS = {
     Format.TRACE: f"{field_pattern('format', 'ionian')}|^(?=.*{field_pattern('event')}).*{field_pattern('voted_for')}",
     Format.ETCD: field_pattern("tag", "trace"),
-    Format.HISTORY: f"^(?=.*{field_pattern('operation')}).*{field_pattern('invoked|arguments')}",
+    Format.HISTORY: f"^.{field_pattern('fault')}|^(?=.*{field_pattern('operation')}).*{field_pattern('invoked|arguments')}",
     Format.EDN: r":type\s+:(invoke|ok|fail|info)\b",
     Format.JEPSEN_LOG: r"(\d|:nemesis)\s+:(invoke|ok|fail|info)\s+:",
 }

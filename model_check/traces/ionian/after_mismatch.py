@@ -80,7 +80,7 @@ def _log_with(steps: Steps, line: Line, shown: Shown) -> Sequence[Entry]:
 
 def _made_up(steps: Steps, log: Sequence[Entry], last: int, term: int) -> Sequence[Entry]:
     """A log made longer with entries that nobody knows. It stays as it is if the line shows an absurd index."""
-    return log if last > MOST_ENTRIES else [*log, *[steps.entry((term, ""))] * (last - len(log))]
+    return log if last > len(log) + MOST_ENTRIES else [*log, *[steps.entry((term, ""))] * (last - len(log))]
 
 
 def _ends_with(log: Sequence[Entry], last: int, term: int) -> bool:

@@ -14,8 +14,8 @@ from typing import NamedTuple
 
 from model_check.traces.ionian.lines import Header, Line, Message, Shown, ShownEntry
 
-MOST_ENTRIES = 10_000_000
-"""The longest log that is made up for an invalid line. `short_logs.py` keeps the logs of a file far shorter."""
+MOST_ENTRIES = 100_000
+"""The most entries that are made up for an invalid line."""
 
 
 class GivenDisk(NamedTuple):

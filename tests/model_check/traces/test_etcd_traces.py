@@ -7,6 +7,7 @@ import json
 import os
 import random
 import re
+import threading
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -136,7 +137,7 @@ def test_the_command_says_what_departs_and_writes_it_down(tmp_path: Path, capsys
     assert (first["verdict"], first["line"]) == ("valid", None)
     assert (second["verdict"], second["line"], second["action"]) == ("invalid", 276, "advance_commit")
     own = {"file", "verdict", "events", "valid_events", "line", "reason", "rule", "action", "conjunct", "cut_off_line", "monitor", "seconds"}
-    assert set(second) == own | {"explained", "version", "format_version"}
+    assert set(second) == own | {"skipped", "explained", "version", "format_version"}
 
 
 @pytest.mark.parametrize(
@@ -165,11 +166,12 @@ def test_what_is_no_trace_hinders_no_other_verdict(tmp_path: Path, capsys: pytes
     assert [found["verdict"] for found in json.loads(written.read_text())] == ["valid", "invalid"]
 
 
-def test_a_pipe_is_not_taken_for_a_file(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_pipe_is_read_like_a_file(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """A trace is read more than once: to tell its format, and to show a line."""
     os.mkfifo(pipe := tmp_path / "pipe")
-    assert run(["trace", "validate", str(pipe)]) == 2
-    assert "it is a pipe" in capsys.readouterr().err
+    threading.Thread(target=pipe.write_bytes, args=[BAD[0].read_bytes()], daemon=True).start()
+    assert run(["trace", "validate", str(pipe)]) == 1
+    assert "INVALID  at line 289" in capsys.readouterr().out
 
 
 def test_without_leave_to_go_back_the_verdict_is_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -56,5 +56,6 @@ def result_of(name, data, folder):
     if name in ("trace", "etcd"):
         found = check_trace(path).to_json()
     else:
-        found = check_history(read_history(path, None, Register()), Register()).to_json()
+        history = read_history(path, None, Register())
+        found = check_history(history, Register()).to_json()
     return {key: value for key, value in found.items() if key not in ("file", "seconds")}
