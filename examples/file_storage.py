@@ -1,35 +1,85 @@
-"""A storage for impl/raft: a journal in one file, each record with its length and checksum."""
+"""A small storage for impl/raft that keeps StorageContract. For real data, use `ionian.Replica`.
 
+The journal is one file. Each record has its length and checksum, and names a method of
+MemoryStorage with its arguments. It uses pickle, so open only journals that you wrote.
+"""
+
+import fcntl
 import os
 import pickle
 import struct
 import zlib
+from contextlib import contextmanager
 
-from impl.raft import Entries, MemoryStorage
+from impl.raft import Entries, MemoryStorage, StorageError
+
+VERSION = 1
 
 
 class FileStorage(MemoryStorage):
-    """Everything is read from memory. A crash may tear the last record; then its checksum is wrong, and the journal ends before it."""
+    """Everything is read from memory. `owner` names the cluster and the node; pass `new=False` after the first start."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, owner=None, new=True):
         super().__init__()
-        self.file = (folder / "journal").open("a+b", buffering=0)
-        self.file.seek(0)
-        journal, end = self.file.read(), 0
-        while len(head := journal[end : end + 8]) == 8:
-            length, checksum = struct.unpack("<II", head)
-            record = journal[end + 8 : end + 8 + length]
-            if len(record) < length or zlib.crc32(record) != checksum:
-                break
-            method, arguments = pickle.loads(record)
-            getattr(super(), method)(*arguments)
-            end += 8 + length
+        self.path, self.owner, self.failed = folder / "journal", owner, False
+        if not new and not self.path.exists():
+            raise StorageError(f"{self.path} is missing; this node needs a new id")
+        self.lock = (folder / "lock").open("ab")
+        fcntl.lockf(self.lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        if not self.path.exists():
+            self.replace([])
+        end = self.replay(self.path.read_bytes())
+        self.file = self.path.open("a+b", buffering=0)
         self.file.truncate(end)
+        os.fsync(self.file.fileno())  # a killed process may have left records that are not synced
+
+    def replay(self, journal):
+        """Returns where the last whole record ends."""
+        end, zeros = 0, len(journal.rstrip(b"\0"))
+        while end + 8 <= zeros:
+            length, checksum = struct.unpack_from("<II", journal, end)
+            payload = journal[end + 8 : end + 8 + length]
+            if not 0 < length == len(payload) or zlib.crc32(payload) != checksum:
+                if end + 8 + length > zeros and not begins_whole(payload, checksum):
+                    break  # a torn end
+                raise StorageError(f"{self.path} is damaged in the record at byte {end}")
+            method, arguments = pickle.loads(payload)
+            if method != "header":
+                getattr(super(), method)(*arguments)
+            elif arguments != (VERSION, self.owner):
+                raise StorageError(f"{self.path} has version and owner {arguments}, not {VERSION, self.owner}")
+            end += 8 + length
+        return end
+
+    @contextmanager
+    def disk(self):
+        """After one failure, nobody knows what is on the disk. A second sync might even succeed."""
+        if self.failed:
+            raise StorageError(f"an earlier write to {self.path} has failed")
+        self.failed = True
+        yield
+        self.failed = False
 
     def write(self, method, *arguments):
-        record = pickle.dumps((method, arguments))
-        self.file.write(struct.pack("<II", len(record), zlib.crc32(record)) + record)
-        return getattr(super(), method)(*arguments)
+        result = getattr(super(), method)(*arguments)
+        data = record(method, *arguments)
+        with self.disk():
+            if self.file.write(data) != len(data):
+                raise StorageError(f"a write to {self.path} was short; is the disk full?")
+        return result
+
+    def replace(self, records):
+        """A crash leaves the old journal or the new one."""
+        with self.disk(), self.path.with_suffix(".new").open("wb") as file:
+            file.writelines([record("header", VERSION, self.owner), *records])
+            file.flush()
+            os.fsync(file.fileno())
+            os.replace(file.name, self.path)
+            folder = os.open(self.path.parent, os.O_RDONLY)
+            try:
+                os.fsync(folder)
+            finally:
+                os.close(folder)
 
     def set_hard_state(self, hard_state):
         self.write("set_hard_state", hard_state)
@@ -41,7 +91,32 @@ class FileStorage(MemoryStorage):
         self.write("restore", snapshot)
 
     def compact(self, index, data):
-        return self.write("compact", index, data)
+        snapshot = super().compact(index, data)
+        rest = self.entries(index + 1, self.last_index())
+        self.replace([record("set_hard_state", self.hard_state()), record("restore", snapshot), record("append", rest)])
+        self.file.close()
+        self.file = self.path.open("a+b", buffering=0)
+        return snapshot
 
     def sync(self):
-        os.fsync(self.file.fileno())
+        with self.disk():
+            os.fsync(self.file.fileno())
+
+    def close(self):
+        self.file.close()
+        self.lock.close()
+
+
+def record(method, *arguments):
+    payload = pickle.dumps((method, arguments))
+    return struct.pack("<II", len(payload), zlib.crc32(payload)) + payload
+
+
+def begins_whole(data, checksum):
+    """Whether a whole payload is there after all. Then its length is damaged. A pickle ends with a dot."""
+    found = 0
+    for piece in data.split(b".")[:-1]:
+        found = zlib.crc32(piece + b".", found)
+        if found == checksum:
+            return True
+    return False

@@ -35,7 +35,7 @@ the spec. No mistake can hide behind that (`tests/conformance/test_raft_toleranc
 - *It acknowledges fewer entries than it holds* (`RaftSearch.acknowledge`). To acknowledge more is a mistake, and is found.
 
 `translation.py` translates messages, and `reasons.py` says why an event is wrong. `cluster.py`, `scenarios.py` and `situations.py` make the runs.
-`storage.py` tests a user's storage.
+`storage.py` tests a user's storage, with `storage_faults.py` and `storage_runs.py`.
 """
 
 from conformance.raft.cluster import Cluster

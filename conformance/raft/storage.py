@@ -12,7 +12,11 @@ A node reads its persisted state through `impl.raft.Storage`; you write this sta
 - What was written before `sync` returned survives every crash.
 - Of what was written later, a crash leaves a beginning: the first writes, in order. The last one may be torn at any byte.
 - An append may be torn between two entries. The old entries that it replaces may already be gone. Any other write is there as a whole, or not at all.
-- After a crash the storage opens again, and goes on from there.
+- After a crash the storage opens again, and goes on from there. Zeros at the end of a file are a torn end, too.
+- A flipped bit makes `open` raise an error, and change no file. Only the last write may be taken for torn.
+- A short write or a failed sync raises an error. No later sync succeeds.
+- If you ask for these checks (`storage_faults.py`): the folder is locked, compaction frees space, and the storage refuses a wiped folder, another owner's,
+  and a later format.
 
 **How a crash is simulated.** The checks make random writes, and copy the folder after each. A crash leaves one of these copies, in which a file of the next
 write ends anywhere. What should be there is what `impl.raft.MemoryStorage` holds after the same writes. A copy does not show whether `sync` reached the disk.
@@ -21,64 +25,27 @@ So each file that has changed must be handed to `os.fsync` or `os.fdatasync`. A 
 
 from __future__ import annotations
 
-import os
-import tempfile
-from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator
-from copy import deepcopy
-from pathlib import Path
-from random import Random
-from typing import Any, Protocol, TypeAlias
-from unittest import mock
+from conformance.raft.storage_faults import FaultChecks
+from conformance.raft.storage_runs import Files, WritableStorage, Write, contents, state
+from impl.raft import Entries
 
-from impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
-
-_RUNS, _WRITES, _CUTS = 8, 12, 2
-"""Random runs, the writes in each, and how often a crash cuts a file that a write changes."""
-
-Write: TypeAlias = tuple[str, Any]
-"""A method that writes, and its arguments."""
-Files: TypeAlias = dict[str, tuple[int, bytes]]
-"""The files in a folder by their names, each with its inode and its content."""
+__all__ = ["Files", "StorageContract", "WritableStorage", "Write", "state"]
 
 
-class WritableStorage(Storage, Protocol):
-    """A storage, and the methods that write to it. Each writes what the same method of `impl.raft.MemoryStorage` does."""
-
-    def set_hard_state(self, hard_state: HardState) -> None:
-        """Write a hard state."""
-
-    def append(self, entries: Entries) -> None:
-        """Write entries. They replace all stored entries from their first index on."""
-
-    def restore(self, snapshot: Snapshot) -> None:
-        """Write a snapshot from the leader. It replaces the whole log."""
-
-    def compact(self, index: int, data: bytes) -> Snapshot:
-        """Replace the log up to an entry by a snapshot."""
-
-    def sync(self) -> None:
-        """Return once everything that was written is on the disk."""
-
-
-class StorageContract(ABC):
+class StorageContract(FaultChecks):
     """The checks. Inherit from this class, and write `open`."""
-
-    @abstractmethod
-    def open(self, folder: Path) -> WritableStorage:
-        """Open the storage in a folder, which is empty at first."""
 
     def test_what_was_written_is_read(self) -> None:
         """Without a crash, the storage holds what was written, also after it was opened again."""
         for run in self._runs(lambda _: True):
-            for storage in (run.storage, self.open(run.folder)):
-                assert state(storage) == state(run.expected[-1]), f"after {run.writes}"
+            for found in (run.last_state, self._recovered(run.folder)):
+                assert found == state(run.expected[-1]), f"after {run.writes}"
 
     def test_a_crash_leaves_a_beginning_of_the_writes(self) -> None:
         """What was synced is there, and perhaps the first of the later writes."""
         for run in self._runs(lambda number: number % 3 == 0):
             for number, files in run.crashes():
-                found = state(self.open(run.crashed(files)))
+                found = self._recovered(run.crashed(files))
                 assert found in run.allowed(number), f"after a crash in the last of {run.writes[: number + 1]}, the storage holds {found}"
 
     def test_a_storage_goes_on_after_a_crash(self) -> None:
@@ -86,125 +53,8 @@ class StorageContract(ABC):
         for run in self._runs(lambda _: False):
             for number, files in run.crashes():
                 folder = run.crashed(files)
-                storage = self.open(folder)
-                storage.append(Entries(storage.last_index() + 1, [99], [b"after the crash"]))
-                storage.sync()
-                assert state(self.open(folder)) == state(storage), f"opened twice after a crash in the last of {run.writes[: number + 1]}"
-
-    def _runs(self, synced: Callable[[int], bool]) -> Iterator[_Run]:
-        for seed in range(_RUNS):
-            with tempfile.TemporaryDirectory(prefix="ionian-storage-") as name:
-                run = _Run(Path(name, "storage"), Random(seed))
-                with mock.patch.object(os, "fsync", run.note_sync), mock.patch.object(os, "fdatasync", run.note_sync, create=True):
-                    run.write_all(self.open(run.folder), synced)
-                    yield run
-
-
-class _Run:
-    """Random writes to a storage, and to one in memory that says what must be there."""
-
-    storage: WritableStorage
-
-    def __init__(self, folder: Path, random: Random) -> None:
-        self.folder, self.random = folder, random
-        folder.mkdir()
-        self.writes: list[Write] = []
-        self.expected = [MemoryStorage()]
-        """What must be in the storage after each write, and before the first."""
-        self.files: list[Files] = []
-        """The files then."""
-        self.synced = [0]
-        """How many writes had been synced then."""
-        self._on_disk: dict[int, bytes] = {}
-        """The content of each file when it was last synced, by inode."""
-        self._allowed: dict[int, list[Any]] = {}
-
-    def write_all(self, storage: WritableStorage, synced: Callable[[int], bool]) -> None:
-        """Make all writes, and sync after some."""
-        self.storage = storage
-        self.files.append(_files(self.folder))
-        for number in range(1, _WRITES + 1):
-            method, arguments = write = self._draw()
-            self.writes.append(write)
-            self.expected.append(_after(self.expected[-1], write))
-            getattr(storage, method)(*arguments)
-            if synced(number):
-                storage.sync()
-                lost = [name for name, (inode, content) in _files(self.folder).items() if content and self._on_disk.get(inode) != content]
-                assert not lost, f"sync returned, but {lost[0]} was not handed to os.fsync after its last change"
-            self.files.append(_files(self.folder))
-            self.synced.append(number if synced(number) else self.synced[-1])
-
-    def note_sync(self, file: int) -> None:
-        """Stands for `os.fsync`."""
-        inode = os.fstat(file).st_ino
-        self._on_disk.update({other: content for other, content in _files(self.folder).values() if other == inode})
-
-    def _draw(self) -> Write:
-        """A write that a node may ask for now."""
-        random, now = self.random, self.expected[-1]
-        term, first, last = now.hard_state().current_term, now.first_index(), now.last_index()
-        kind = random.choice(["set_hard_state", "append", "append", "append", "compact", "restore"])
-        if kind == "set_hard_state" or term == 0:
-            return "set_hard_state", (HardState(term + 1, random.choice([None, 1, 2])),)
-        if kind == "compact" and first <= last:
-            return kind, (random.randint(first, last), b"state")
-        if kind == "restore":
-            return kind, (Snapshot(last + random.randint(1, 3), term, b"state of the leader"),)
-        start, count = random.randint(max(first, last - 1), last + 1), random.randint(1, 3)
-        return "append", (Entries(start, [term] * count, [b"%d" % random.randrange(1000) for _ in range(count)]),)
-
-    def crashes(self) -> Iterator[tuple[int, dict[str, bytes]]]:
-        """What crashes may leave, each with the number of writes that were made before the interrupted one."""
-        for number in range(_WRITES):
-            before, after = ({name: content for name, (_, content) in files.items()} for files in self.files[number : number + 2])
-            yield number, before
-            for name, new in after.items():
-                old, on_disk = before.get(name, b""), self._on_disk.get(self.files[number + 1][name][0], b"")
-                kept = max(len(part) for part in (old, on_disk, b"") if new.startswith(part))
-                for cut in {min(kept + 1, len(new)), max(kept, len(new) - 1), *(self.random.randint(kept, len(new)) for _ in range(_CUTS))}:
-                    if new != old:
-                        yield number, {**before, name: new[:cut]}
-
-    def crashed(self, files: dict[str, bytes]) -> Path:
-        """A folder with these files."""
-        folder = self.folder.with_name("after a crash")
-        for path in folder.rglob("*"):
-            if path.is_file():
-                path.unlink()
-        for name, content in files.items():
-            path = folder / name
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(content)
-        folder.mkdir(exist_ok=True)
-        return folder
-
-    def allowed(self, number: int) -> list[Any]:
-        """The states that a crash may leave after so many writes, and within the next."""
-        if number in self._allowed:
-            return self._allowed[number]
-        found = self._allowed[number] = [state(self.expected[number + 1])]
-        for before, (method, arguments) in list(zip(self.expected, self.writes, strict=False))[self.synced[number] : number + 1]:
-            found.append(state(before))
-            for entries in arguments if method == "append" else ():
-                parts = (Entries(entries.first_index, entries.terms[:count], entries.commands[:count]) for count in range(len(entries)))
-                found += [state(_after(before, ("append", (part,)))) for part in parts]
-        return found
-
-
-def state(storage: Storage) -> Any:
-    """All that a node can read."""
-    first, last = storage.first_index(), storage.last_index()
-    entries = [(storage.term(index), *storage.entries(index, index).commands) for index in range(first, last + 1)]
-    return storage.hard_state(), storage.snapshot(), first, storage.term(first - 1), entries
-
-
-def _after(before: MemoryStorage, write: Write) -> MemoryStorage:
-    """A storage in memory after one more write."""
-    found, (method, arguments) = deepcopy(before), write
-    getattr(found, method)(*arguments)
-    return found
-
-
-def _files(folder: Path) -> Files:
-    return {str(path.relative_to(folder)): (path.stat().st_ino, path.read_bytes()) for path in sorted(folder.rglob("*")) if path.is_file()}
+                with self._opened(folder) as storage:
+                    storage.append(Entries(storage.last_index() + 1, [99], [b"after the crash"]))
+                    storage.sync()
+                    expected, synced = state(storage), contents(folder)
+                assert self._recovered(run.crashed(synced)) == expected, f"opened twice after a crash in the last of {run.writes[: number + 1]}"

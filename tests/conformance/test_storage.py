@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import io
 import pickle
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from conformance.raft.storage import StorageContract
-from examples.file_storage import FileStorage
-from impl.raft import Entries, MemoryStorage
+from examples.file_storage import FileStorage, record
+from impl.raft import Entries, MemoryStorage, StorageError
 
 WRITTEN, BEGINNING, GOES_ON = CHECKS = [name for name in vars(StorageContract) if name.startswith("test_")]
 
@@ -53,6 +54,9 @@ class BuffersWrites(FileStorage):
         super().__init__(folder)
         self.file = io.BufferedRandom(self.file, 100_000)
 
+    def compact(self, index, data):
+        return self.write("compact", index, data)
+
 
 class KeepsTheLogAfterASnapshot(FileStorage):
     def restore(self, snapshot):
@@ -85,6 +89,69 @@ class TestTheExample(StorageContract):
 
     def open(self, folder: Path) -> Any:
         return FileStorage(folder)
+
+    locks = shrinks = notices_wipes = True
+
+    def open_as(self, folder, cluster, node, new):
+        return FileStorage(folder, (cluster, node), new)
+
+    def write_later_version(self, folder):
+        (folder / "journal").write_bytes(record("header", 2, None))
+
+
+class CutsAtAnyDamage(FileStorage):
+    def replay(self, journal):
+        try:
+            return super().replay(journal)
+        except StorageError as error:
+            return int(str(error).split()[-1]) if "damaged" in str(error) else 0
+
+
+class KeepsZeros(FileStorage):
+    def replay(self, journal):
+        super().replay(journal)
+        return len(journal)
+
+
+class Careless(FileStorage):
+    """It forgets failures, its lock, its owner, and to shrink."""
+
+    disk = nullcontext
+
+    def __init__(self, folder, *_):
+        super().__init__(folder)
+        self.lock.close()
+
+    def compact(self, index, data):
+        return self.write("compact", index, data)
+
+
+@pytest.mark.parametrize(
+    ("storage", "words"),
+    [
+        (CutsAtAnyDamage, "flipped later_format"),
+        (KeepsZeros, "zeros"),
+        (DoesNotWriteTheHardState, "model"),
+        (Careless, "short_write failed_sync locked another_owner wiped frees"),
+    ],
+)
+def test_each_check_of_faults_can_fail(storage, words):
+    class Contract(TestTheExample):
+        open = storage
+
+        def open_as(self, folder, cluster, node, new):
+            return storage(folder, (cluster, node), new)
+
+    for word in words.split():
+        (check,) = (name for name in dir(Contract) if name.startswith("test_") and word in name)
+        with pytest.raises((AssertionError, StorageError)):
+            getattr(Contract(), check)()
+
+
+def test_a_journal_without_a_header_opens(tmp_path):
+    (tmp_path / "journal").write_bytes(record("append", Entries(1, [1, 1], [b"a", b"b"])) + record("compact", 1, b"state"))
+    storage = FileStorage(tmp_path)
+    assert (storage.snapshot().data, storage.entries(2, 2).commands) == (b"state", [b"b"])
 
 
 @pytest.mark.parametrize("storage", WRONG)

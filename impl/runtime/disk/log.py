@@ -109,6 +109,8 @@ class Log:
 
     def write(self, write: Write | Roster, /) -> None:
         """Queue a write. The file of a snapshot must be durable already."""
+        if type(write) is Snapshot:  # it replaces all entries
+            self._queue = [change for change in self._queue if type(change) is not _Append]
         self._queue.append(_change(write))
 
     @property
