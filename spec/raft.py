@@ -15,6 +15,7 @@ from spec.language import (
     Map,
     Option,
     Protocol,
+    Rung,
     Scope,
     Seq,
     Set,
@@ -105,6 +106,18 @@ class Raft(Protocol):
     default_scope = Scope(node=3, term=2, index=2, value=1)
     default_reductions = frozenset({"symmetry", "eager"})
     leaves_out = "membership changes, snapshots"
+    scope_ladder = (
+        Rung(Scope(term=1, index=1), unreduced=True, shows=(
+            "vote once per term", "leader needs a majority of votes", "votes and terms survive a restart",
+        )),
+        Rung(Scope(term=2, index=1), shows=(
+            "ignore stale-term messages", "candidate's log must be up to date", "commit needs a majority",
+            "AppendEntries consistency check", "truncate on conflict", "clamp the leader's commit index",
+        )),
+        Rung(Scope(term=2, index=2)),
+        Rung(Scope(node=5, term=2, index=1)),
+        Rung(Scope(term=4, index=1), shows=("commit only entries of the current term",)),
+    )
 
     current_term: Map[Node, Term]
     """Latest term that the node has seen."""

@@ -15,7 +15,7 @@ from model_check.behaviour.interrupts import report
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.behaviour.wording import counted, duration
-from model_check.explore.rule_removal import Experiment, RemovalResult, experiments_for, run_experiment
+from model_check.explore.rule_removal import Experiment, RemovalResult, experiments_for, run_experiment, with_covering
 from spec.language import SpecError
 from spec.language.errors import did_you_mean
 from spec.language.values import rule_id
@@ -24,6 +24,7 @@ from spec.language.values import rule_id
 @click.command("break")
 @click.argument("spec")
 @click.option("--rule", "rules", multiple=True, metavar="RULE", help="Remove only this rule, and show the run that it prevents.")
+@click.option("--cover/--no-cover", default=None, help="Search with covering: it needs no constraints, but a run may be longer.")
 @full_option
 @stats_option
 @engine_option
@@ -31,7 +32,7 @@ from spec.language.values import rule_id
 @html_option
 @output_option("--json", "json_file", help_text="Write all results, counterexamples included.")
 def break_rules(
-    *, spec: str, rules: tuple[str, ...], full: bool, stats: bool, engine: str, workers: int, html_file: Path | None, json_file: Path | None
+    *, spec: str, rules: tuple[str, ...], cover: bool | None, full: bool, stats: bool, engine: str, workers: int, html_file: Path | None, json_file: Path | None
 ) -> int:
     """Remove each rule in turn: what goes wrong?
 
@@ -47,6 +48,8 @@ def break_rules(
         if rule_id(rule) not in known:
             raise SpecError(f"{protocol.ir.name} has no rule `{rule}` to remove; its rules are {', '.join(known)}{did_you_mean(rule, known)}")
     chosen = [e for e in experiments if not wanted or rule_id(e.rule) in wanted]
+    if cover is not None:
+        chosen = [with_covering(protocol, experiment, cover) for experiment in chosen]
     report.follows = len(chosen) == 1
     found: list[RemovalResult] = []
     with suppress(KeyboardInterrupt):  # between two searches
@@ -57,7 +60,7 @@ def break_rules(
                 print_result(console(), found[-1].result, full=full, stats=stats)
                 print_next(console(), after_counterexample(html_file))
             else:
-                _print(spec, found[-1], stats, engine)
+                _print(spec, found[-1], stats, engine, cover)
             if found[-1].result.stopped == "interrupted":
                 break
     if found:
@@ -72,7 +75,7 @@ def break_rules(
     return EXIT_STATUS["holds" if verdicts == {"violated"} and len(found) == len(chosen) else "inconclusive"]
 
 
-def _print(spec: str, removal: RemovalResult, stats: bool, engine: str) -> None:
+def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: bool | None) -> None:
     """Print the violation that the removal of a rule leads to, and the command that shows the run."""
     out, result = console(), removal.result
     if result.verdict == "violated":
@@ -80,8 +83,9 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str) -> None:
     else:
         what = Text("breaks nothing" if result.verdict == "holds" else f"not known: {result.stopped}", style="bold red")
     out.print(Text(f"{removal.rule}: ", style="bold") + what)
+    same_cover = {None: "", True: " --cover", False: " --no-cover"}[cover]
     same_engine = "" if engine == "native" else f" --engine {engine}"
-    put(out, f"ionian break {spec} --rule {rule_id(removal.experiment.rule)}{same_engine}", 2, style="dim")
+    put(out, f"ionian break {spec} --rule {rule_id(removal.experiment.rule)}{same_engine}{same_cover}", 2, style="dim")
     if stats:
         scope = ", ".join(f"{n}={s}" for n, s in removal.experiment.scope.sizes.items())
         bounds = f"; only through states that satisfy {', '.join(removal.experiment.constraints)}" if removal.experiment.constraints else ""

@@ -25,6 +25,7 @@ from model_check.explore.check import Result
 from model_check.explore.contract import Figures, Progress
 from model_check.explore.estimate import DISK_BYTES, estimate
 from model_check.explore.gaps import Gap, gaps
+from model_check.explore.ladder import Ladder
 from model_check.explore.refine import RefinementResult
 from model_check.explore.simulate import Simulation
 from spec.language import State, Step
@@ -331,9 +332,10 @@ def _gap(gap: Gap) -> str:
 
 def _shortest(result: Result) -> str:
     """Whether a shorter counterexample may exist."""
-    if result.eager:
+    protocol = result.origin.protocol
+    if result.eager and protocol and Ladder.of(type(protocol)).unreduced_scope(protocol.scope) == protocol.scope:
         return "; --no-eager finds the shortest run"
-    if result.bounds.constraints:
+    if result.eager or result.bounds.constraints:
         return "; a shorter run may exist"
     # A limit of the depth does not matter: the search is breadth-first.
     return f", the fewest from {result.bounds.start}" if result.bounds.start else ", the fewest possible"

@@ -73,6 +73,8 @@ class Walked(Figures):
     steps: int = 0
     taken: dict[str, int] = field(default_factory=dict)
     """How many steps each action has taken."""
+    changing: set[str] = field(default_factory=set)
+    """The actions that could change some state of a walk."""
     audited_states: int = 0
     """The number of states in which CPython has repeated the work of compiled code."""
 
@@ -152,6 +154,7 @@ class Walker:
                 position += 1
         if not moving:
             return None
+        self.met.changing.update(moving)
         wanted = self._planned()
         for steps in moving.values():
             for move in steps:

@@ -3,14 +3,14 @@
 The table of experiments has a scope for each rule that is just large enough. If a search is deep, constraints keep it small. A violation
 found under constraints is still a violation of the protocol without the rule, and CPython replays it step by step.
 
-The length is the shortest at this scope or, with constraints, the shortest within them. The searches do not use `eager`: it visits fewer
-states, but its counterexamples may send more messages than they need.
+The length is the shortest at this scope or, with constraints, the shortest within them. Covering visits far fewer
+states and needs no constraints, but its counterexamples may be longer.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
@@ -18,7 +18,8 @@ from model_check.behaviour.verdict import as_json, properties_of
 from model_check.explore.check import Result, check
 from model_check.explore.contract import Progress
 from model_check.explore.distinct_values import with_distinct_values
-from spec.language import IonianError, Protocol, Scope, ir
+from model_check.explore.ladder import Ladder
+from spec.language import IonianError, Protocol, Rung, Scope, ir
 from spec.language.context import QuorumSystem
 from spec.language.values import rule_id
 from spec.quorums import explicit
@@ -36,6 +37,7 @@ class Experiment:
     constraints: tuple[str, ...] = ()
     properties: tuple[str, ...] | None = None
     quorums: Mapping[str, QuorumSystem] | None = None
+    cover: bool = False
 
 
 @dataclass(frozen=True)
@@ -119,7 +121,7 @@ EXPERIMENTS: dict[str, tuple[Experiment, ...]] = {
 
 
 def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
-    """The experiments of a shipped protocol. For other protocols: each rule, at the default scope. Raises IonianError if there are no rules."""
+    """The experiments of a shipped protocol. For other protocols: each rule, at its rung or the default scope. Raises IonianError if there are no rules."""
     known = EXPERIMENTS.get(protocol.__name__) if protocol.__module__.startswith("spec.") else None
     if known is not None:
         return known
@@ -128,7 +130,20 @@ def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
     scope = protocol.default_scope
     if scope is None:
         raise IonianError(f"{protocol.ir.name} has no default scope; give it one: default_scope = Scope(...)")
-    return tuple(Experiment(name, scope) for _, name in protocol.ir.rules)
+    ladder, cover = Ladder.of(protocol), "eager" in protocol.default_reductions
+    found = []
+    for rule, name in protocol.ir.rules:
+        rung = ladder.showing([rule]) or Rung(scope)
+        found.append(Experiment(name, rung.scope, cover=cover and not rung.unreduced))
+    return tuple(found)
+
+
+def with_covering(protocol: type[Protocol], experiment: Experiment, cover: bool) -> Experiment:
+    """The experiment with or without covering. With it, a rule that the ladder shows needs no constraints."""
+    rung = Ladder.of(protocol).showing([rule_id(experiment.rule)])
+    if cover and rung is not None and rung.scope == experiment.scope:
+        return replace(experiment, cover=True, constraints=())
+    return replace(experiment, cover=cover)
 
 
 def run_experiment(
@@ -141,7 +156,7 @@ def run_experiment(
     removed = () if experiment.quorums else (experiment.rule,)
     broken = protocol(experiment.scope, without=removed, quorums=experiment.quorums)
     search = partial(check, broken, engine=engine, workers=workers, constraints=experiment.constraints, progress=progress)
-    result = search(symmetry=not experiment.quorums, properties=experiment.properties or properties_of(protocol))
+    result = search(symmetry=not experiment.quorums, cover=experiment.cover, properties=experiment.properties or properties_of(protocol))
     if result.trace is not None and result.explanation is not None:
         result.trace, result.explanation = with_distinct_values(broken, result.trace, result.explanation)
     if result.verdict == "holds" and (temporal := tuple(p.name for p in protocol.ir.properties if p.kind in ir.TEMPORAL)):

@@ -40,8 +40,9 @@ class Simulation(EngineResult, Walked):
 
     @property
     def never_taken(self) -> tuple[str, ...]:
-        """The actions of which no walk took a step. A walk takes only steps that change the state."""
-        return tuple(name for name, steps in self.taken.items() if not steps)
+        """The actions of which no walk took a step. One that never changes the state, such as a read, counts if it ran."""
+        only_read = {name for name, count in self.coverage.items() if count.enabled} - self.changing
+        return tuple(name for name, steps in self.taken.items() if not steps and name not in only_read)
 
     @property
     def never_reached(self) -> tuple[str, ...]:

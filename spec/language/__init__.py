@@ -36,12 +36,14 @@ Also in this folder:
 - `environment.py`, `checks.py`: visible names, and checks beyond types.
 - `channels.py`, `captions.py`: faults of channels, and captions of actions.
 - `switches.py`, `configurations.py`: parts that a scope turns on, and records that say who decides.
+- `ladder.py`: the scopes of a thorough check.
 - `source.py`, `errors.py`: places and errors.
 """
 
 from spec.language.configurations import configuration
 from spec.language.context import Scope
 from spec.language.errors import IonianError, NotEnabled, ScopeError, SpecError
+from spec.language.ladder import Rung
 from spec.language.protocol import (
     Protocol,
     State,
@@ -105,6 +107,7 @@ __all__ = [
     "Protocol",
     "Quorum",
     "Reordering",
+    "Rung",
     "Scope",
     "ScopeError",
     "Seq",

@@ -16,6 +16,7 @@ from typing import Any, ClassVar, Self, TypeVar, cast, overload
 from spec.language import ir as tree
 from spec.language.context import Context, QuorumSystem, Scope, activate, active
 from spec.language.errors import NotEnabled, ScopeError, SpecError, did_you_mean, running_line, short_path
+from spec.language.ladder import Rung
 from spec.language.live.marks import Mark, generated
 from spec.language.live.reading import clear_caches, members_of, reading_of, until_read_again
 from spec.language.live.witness import compare
@@ -200,6 +201,8 @@ class Protocol:
     syntax_tree: ClassVar[ast.ClassDef]
     """The definition of the class as it was loaded. Its file may change later."""
     default_scope: ClassVar[Scope | None] = None
+    scope_ladder: ClassVar[tuple[Rung, ...]] = ()
+    """The scopes of `check --thorough`, each with the rules that it is the first to test."""
     default_reductions: ClassVar[frozenset[str]] = frozenset()
     """The reductions that the command line uses unless told otherwise: `symmetry`, `eager`, both or neither."""
     leaves_out: ClassVar[str] = ""

@@ -45,6 +45,7 @@ class _Walks(Engine):
         self.notes, self.tally = self.notes_of_its_own(), np.zeros(walk_kernel.TALLY, np.int64)
         self.draws = np.array([task.seed % (1 << 64)], np.uint64)
         self.guide, self.taken = np.array(task.guide(protocol), np.int64), np.zeros(actions, np.int64)
+        self.changing = np.zeros(actions, np.int64)
         covers = [self.layout.cover({name}) for name in watched(protocol.ir)]
         self.watched = np.array([cover.get(word, 0) for cover in covers for word in range(self.layout.fixed_words)], np.int64)
         self.evaluated, self.saved = self.tries_of_its_own(), self.tries_of_its_own()
@@ -60,7 +61,7 @@ class _Walks(Engine):
         lacking: bool = self.code.wander(
             self.first, self.first_at, self.row, self.way, b.cand, b.cand_at, b.cand_tail, b.cand_meta, self.table.prints, self.table.limit,
             self.notes, self.tally, self.draws, self.evaluated, self.saved, self.enabled, self.moving, self.new,
-            self.seen, self.reached, self.reached_before, self.guide, self.watched, self.taken, self.task.steps, self.task.walks, budget,
+            self.seen, self.reached, self.reached_before, self.guide, self.watched, self.taken, self.changing, self.task.steps, self.task.walks, budget,
         )  # fmt: skip
         return lacking
 
@@ -120,6 +121,7 @@ class _Walks(Engine):
         met.walks, met.steps, met.distinct_states = (int(self.tally[i]) for i in (walk_kernel.WALKS, walk_kernel.STEPS, walk_kernel.KNOWN))
         met.coverage = self.coverage(self.evaluated, self.enabled, self.new)
         met.taken = dict(zip(self.actions, map(int, self.taken), strict=True))
+        met.changing = {name for name, could in zip(self.actions, self.changing, strict=True) if could}
         met.left_scope = self.left_scope(self.evaluated)
         met.witnesses = self.witnesses(self.reached)
         found = self.bad(self.notes)

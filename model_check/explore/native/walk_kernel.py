@@ -165,7 +165,7 @@ def take(cand, cand_at, cand_meta, k, row, way, table, notes, tally, new, seen, 
 
 def wander(
     first, first_at, row, way, cand, cand_at, cand_tail, cand_meta, table, room, notes, tally, draws,
-    evaluated, saved, enabled, moving, new, seen, reached, reached_before, guide, masks, taken, steps, walks, budget,
+    evaluated, saved, enabled, moving, new, seen, reached, reached_before, guide, masks, taken, changing, steps, walks, budget,
 ):  # fmt: skip
     """Run `walks` random walks of at most `steps` steps each.
 
@@ -199,6 +199,8 @@ def wander(
             if k == NONE:
                 tally[LENGTH] = NONE
             else:
+                for j in range(moving.size):
+                    changing[j] |= moving[j]
                 taken[cand_meta[k] & 255] += 1
                 take(cand, cand_at, cand_meta, k, row, way, table, notes, tally, new, seen, reached)
         if notes[UNDEFINED] != 0:

@@ -44,9 +44,10 @@ def compare(protocol: Protocol, constraints: tuple[str, ...], found: Counter[str
     result = engine.bmc(protocol, DEPTH, constraints=constraints)
     if wanted.violation is not None:
         assert (result.verdict, result.depth) == ("violated", len(wanted.violation.path) - 1)
+        assert result.cross_check is None, "CPython found it, and the solver did not"
         found[f"violated after {result.depth}"] += 1
         return
-    assert (result.verdict, result.depth) == ("holds", DEPTH)
+    assert (result.verdict, result.depth) == ("holds" if protocol.ir.safety_properties else "inconclusive", DEPTH)
     for witness in protocol.ir.of_kind("witness"):
         depth = first_reached(protocol, witness, constraints)
         assert depth == wanted.witnesses[witness.name], witness.name

@@ -60,12 +60,13 @@ def figures(result):
 
 
 def test_all_actions_and_witnesses_of_any_raft_are_reached():
-    protocol = AnyRaft(Scope(node=3, term=3, index=2, value=1))
+    protocol = AnyRaft(Scope(node=3, term=3, index=3, value=1, members=1, reads=1, leases=1))
     found = simulate(protocol, walks=2000)
     assert (found.verdict, found.never_taken, found.never_reached) == ("no violation found", (), ())
+    assert set(found.taken) == {action.name for action in AnyRaft.ir.actions}
     assert found.audited_states > 1
     assert "an_entry_is_committed" in simulate(protocol, walks=200, uniform=True).never_reached
-    assert figures(simulate(protocol, walks=5)) == figures(simulate(protocol, walks=5, engine="interpreter"))
+    assert figures(simulate(protocol, walks=3)) == figures(simulate(protocol, walks=3, engine="interpreter"))
 
 
 def test_a_deep_state_of_any_spec_is_reached_or_named(load_spec, capsys, tmp_path):
