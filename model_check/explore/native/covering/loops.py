@@ -45,6 +45,7 @@ from model_check.explore.native.kernel import (
 from model_check.explore.native.runtime import (
     copy_words,
     count_bits,
+    fingerprint,
     home,
     prefetch,
     tail_hash_of,
@@ -215,17 +216,25 @@ def offset_for(place, mark):
     return np.int64(place & HALF) if (place ^ mark) >> 32 == 0 else 0
 
 
-def find_cover(rows, start, tail, mark, ties, kept, table, notes):
-    """The offset of a kept state that covers a row; 0 if there is none."""
+def find_cover(rows, start, tail, mark, ties, kept, table, cursor, notes):
+    """The offset of a kept state that covers a row; 0 if there is none.
+
+    The audit gets the one with the greatest hash: the first one depends on the number of workers.
+    """
     spot, order = home(mark, table.size), np.int64(mark & HALF)
+    best, greatest = 0, np.uint64(0)
     while table[spot] != 0:
         at = offset_for(table[spot], mark)
         if at != 0:
             shape = kept[at - 1]
             if covered(rows, start, tail, kept, at, shape >> 33, notes, order, ties, shape & HALF):
-                return at
+                if cursor[PROBING] == 0:
+                    return at
+                hashed = fingerprint(kept, at, FIXED_WORDS + (shape >> 33), 0)
+                if hashed > greatest:
+                    best, greatest = at, hashed
         spot = (spot + 1) & (table.size - 1)
-    return 0
+    return best
 
 
 def shaded(kept, at):
@@ -292,7 +301,7 @@ def keep_row(at, tail, mark, ties, kept, table, cursor, notes):
         retired, left = retire(at, tail, mark, ties, kept, table, notes)
     if retired == 0 and left >= CROWD:
         mark = crowded_mark(kept, at, tail, mark)
-        known = find_cover(kept, at, tail, mark, ties, kept, table, notes)
+        known = find_cover(kept, at, tail, mark, ties, kept, table, cursor, notes)
         if known != 0:
             return -known
     cursor[TAKEN] += occupy(table, mark >> 32 << 32 | np.uint64(at))
@@ -346,7 +355,7 @@ def admit(
         k = own[i]
         start, ties = cand_at[k], meta[k] >> 8 & 255
         tail = cand_at[k + 1] - start - FIXED_WORDS
-        fates[i] = -find_cover(cand, start, tail, marks[k], ties, kept, table, notes)
+        fates[i] = -find_cover(cand, start, tail, marks[k], ties, kept, table, cursor, notes)
         if fates[i] != 0:
             continue
         cursor[DECIDED] = i
