@@ -13,7 +13,7 @@ ONLY_VARIABLES = ["_names", "step", "frame", "enabled", "outcome", "holds", "cho
 _CLASSES = """Int Bool Real Array String List Self State Step Nat Some Unit Type Row Entry Record Tuple
 Größe _Hidden N Init Vars Sender Receiver Slot"""
 CLASSES = _CLASSES.split()
-_KEPT = {"self", "after", "init", "net", "order"}
+_KEPT = {"self", "after", "init", "net", "order", "on"}
 
 
 def rename(tree: ast.Module, chance, share: float) -> dict[str, str]:

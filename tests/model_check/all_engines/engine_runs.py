@@ -21,7 +21,7 @@ from model_check.prove import proof
 from model_check.prove.obligations import INITIATION, Obligation
 from model_check.prove.prover import Limits, Prover
 
-_ALARMS = ("the audit finds", "cannot compile", "report")
+_ALARMS = ("the audit finds", "cannot compile", "but CPython does", "outside the scope", "report")
 
 
 def _quiet(result) -> str:
@@ -58,7 +58,8 @@ def search(case: Case, **options) -> str:
     result = check(case.protocol, max_depth=_bound(case), properties=properties, **options)
     if everything and (case.not_live or (case.deadlock and not result.ignored)):
         assert result.verdict == "violated", f"{result.verdict}, but there is a deadlock or a fair loop"
-    if not (case.undefined or result.symmetry or result.ignored):
+    is_whole = len(case.protocol.ir.variables) == len(type(case.protocol).ir.variables)
+    if is_whole and not (case.undefined or result.symmetry or result.ignored):
         levels = list(Counter(case.graph.depths).values())
         wanted = levels[: len(result.levels)] if result.trace else levels
         assert list(result.levels) == wanted, f"levels {result.levels} in place of {levels}"
@@ -76,14 +77,17 @@ def reduced(case: Case, **options) -> str:
 
 
 def has_messages(case: Case) -> bool:
-    if not case.refuted or not (case.graph.complete or case.family == "messages"):
+    if not case.refuted or not (case.graph.complete or "Clock" in case.sorts):
         return False
     return bool(message_sets(case.protocol, Options(eager=True, properties=tuple(case.properties))))
 
 
 def refinement(case: Case) -> str:
+    if not case.abstract.scope_names().keys() <= case.protocol.scope.sizes.keys():
+        return "refused"  # only the replaced action had this sort
     for options in ({"engine": "interpreter"}, {"symmetry": case.seed % 2 == 0}):
         result = refine(case.protocol, case.abstract, max_depth=_bound(case), **options)
+        _quiet(result)
         assert (result.verdict == "violated") == case.not_refined, f"{result.verdict} with {options}"
     return _quiet(result)
 
@@ -145,7 +149,7 @@ def is_false(case: Case) -> bool:
 
 def may_be_proved(case: Case) -> bool:
     """The other families count, which `prove` refuses."""
-    return is_false(case) and case.family.startswith(("plain", "messages", "updates"))
+    return is_false(case) and case.family.startswith(("plain", "messages", "updates", "switches"))
 
 
 @dataclass(frozen=True)
@@ -179,6 +183,6 @@ def run(name: str, case: Case, machine_code: bool) -> str:
             return ENGINES[name].run(case)
         except SpecError as error:
             # A search without a bound may go deeper than the oracle.
-            if "is undefined" not in str(error) or not (case.undefined or ("undefined" in case.family and not case.graph.complete)):
+            if "is undefined" not in str(error) or not (case.undefined or (case.family.endswith(("undefined", "switches")) and not case.graph.complete)):
                 raise
             return "undefined"

@@ -15,7 +15,7 @@ from awkward_names import rename
 from class_styles import PASSED, Styles
 from live_oracle import UNDEFINED, Edge, Graph, Oracle
 from needles import Needle
-from spec_families import FAMILIES, TURNS
+from spec_families import FAMILIES, family_of
 
 from model_check.behaviour.spec_modules import import_file
 from spec.language import Protocol, SpecError, ir
@@ -27,7 +27,7 @@ from spec.quorums import majorities
 _FUTURE = "from __future__ import annotations\n"
 _SIZES = {"Node": (2, 2, 2, 2, 3), "Item": (1, 1, 2), "Term": (2, 2, 3), "Index": (1, 2, 2), "Clock": (2, 2, 3)}
 _SAFETY = ("invariant", "lemma", "action_property")
-_EFFORT = {"messages": 2500, "liveness": 1000}
+_EFFORT = {"messages": 2500, "liveness": 1000, "switches": 800}
 """The calls that the oracle may spend on a spec of a family; for the others, 400."""
 
 
@@ -43,6 +43,8 @@ class Case:
     """The earlier texts for this seed that the language has refused."""
     graph: Graph = field(default_factory=Graph)
     protocol: Protocol | None = None
+    sorts: list[str] = field(default_factory=list)
+    """The generator's names for the sorts."""
     properties: list[str] = field(default_factory=list)
     claim: str = ""
     refuted: Edge | None = None
@@ -61,7 +63,7 @@ class Draft:
 
     def __init__(self, seed: int, attempt: int, folder: Path, dressed: bool = True) -> None:
         self.chance = chance = random.Random(f"{seed} {attempt}")
-        family = TURNS[seed % len(TURNS)]
+        family = family_of(seed)
         tree = ast.parse(FAMILIES[family](chance).replace(_FUTURE, ""))
         self.renamed = rename(tree, chance, chance.choice([0.2, 1])) if dressed and chance.random() < 0.5 else {}
         methods = [item for node in tree.body for item in getattr(node, "body", ()) if getattr(item, "decorator_list", ())]
@@ -99,22 +101,29 @@ class Draft:
         for name in self.named("refines"):
             case.abstract = self.names["Base"]
             case.not_refined = oracle.refutes_mapping(graph, name, Oracle(case.abstract, oracle.actions, self.names))
-        sizes = {sort_option(sort.__name__): size for sort, size in context.sizes.items()} | context.constants
+        sizes = {sort_option(sort.__name__): size for sort, size in context.sizes.items()}
+        sizes |= {name: int(value) for name, value in context.constants.items()}
         self.append(
             f"P.order = ({''.join(f'{sort.__name__}, ' for sort in context.sizes if sort is not ChannelSlot)})",
             "from spec.language.protocol import refresh",
             "refresh(P)",
-            f"P.default_scope = Scope(**{{name: {sizes}[name] for name in P.scope_names()}})",
+            f"P.default_scope = Scope(**{{name: {sizes}[name] for name in (*P.scope_names(), *dict(P.ir.switches))}})",
             f"# The removed rules: {sorted(context.without)}",
         )
         case.protocol = cls(without=tuple(rule for rule, _ in cls.ir.rules if rule in context.without))
+        # A switch may take a true property out.
+        left = {p.name for p in case.protocol.ir.properties} | {case.claim}
+        case.properties = [name for name in case.properties if name in left or case.family != "switches"]
         return case
 
     def _context(self) -> Context:
         sorts = {self.names.get(self.renamed.get(name, name)): sizes for name, sizes in _SIZES.items()}
+        self.case.sorts = [name for name in _SIZES if self.renamed.get(name, name) in self.names]
         sizes = {sort: self.chance.choice(some) for sort, some in sorts.items() if sort} | {ChannelSlot: 2}
         without = frozenset(self.chance.choice([(), (), ("first-rule", "rule-2")]))
         constants = {self.renamed.get("f", "f"): self.chance.choice([0, 1])}
+        if self.case.family == "switches":
+            constants["on"] = self.chance.random() < 0.5
         return Context(sizes, without, dict.fromkeys(sizes, majorities), constants)
 
     def _choose_claim(self, oracle) -> None:

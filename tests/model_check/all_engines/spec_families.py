@@ -131,6 +131,32 @@ class Refining(Moving):
         return "\n".join(lines) + "\n"
 
 
+class Switched(Provable):
+    """Has a switch, maps that are filled, and a configuration."""
+
+    def _bool(self, kind, depth, named):
+        if self.odds(35):
+            return self.pick(["self.on", "(not self.on)"])
+        return super()._bool(kind, depth, named)
+
+    def decided(self, depth):
+        return f"decides(self.group, {self.expr(set_of(NODE), depth - 1, named=True)})"
+
+    def declarations(self):
+        members = self.pick(["{a0}", "{a0, self.node}"])
+        guard = self.pick(["self.on", f"decides(self.group, Set({members}))"])
+        body = [f"require({guard})", f"self.group = Group(Set({members}))", "self.marks[a0, self.term] = True"]
+        lines = ["    on: Switch", "    group: Group", "    marks: Map[tuple[Node, Term], bool]"]
+        return super().declarations() + lines + self.method("act_9", [("a0", NODE)], body, "action")
+
+    def init_body(self):
+        return [*super().init_body(), "self.group = Group(Set({a}))", "self.marks = Map.filled((Node, Term), False)"]
+
+    def classes(self):
+        test = "def decides(whole: Group, part: Set[Node]) -> bool: return is_majority(part, whole.voters)"
+        return [*super().classes(), "@configuration", "class Group:", "    voters: Set[Node]", test]
+
+
 class Remembering(Recording, Claiming):
     """Has history variables."""
 
@@ -161,6 +187,15 @@ def messengers(chance):
     return text
 
 
+def switches(chance):
+    """A spec in which a switch decides some conditions."""
+    if chance.random() < 0.65:
+        return Switched(chance, loose=chance.random() < 0.3, width=chance.choice([1, 2])).protocol()
+    text = messengers(chance).replace("    clock: Map", "    on: Switch\n    clock: Map")
+    ways = ["", "", "self.on and ", "self.on or ", "not self.on or "]
+    return re.sub(r"(require\(|  if )(?!m in)", lambda found: found[1] + chance.choice(ways), text)
+
+
 def updates(chance):
     """Loops and procedures whose names and keys collide."""
     writer = Updates(chance)
@@ -189,3 +224,10 @@ FAMILIES: dict[str, Callable[[random.Random], str]] = {
 }
 TURNS = (*FAMILIES, "wide", "wide", "messages", "plain")
 """Seeds take the families in this order."""
+FAMILIES["switches"] = switches
+SWITCHES_FROM = 10_000
+
+
+def family_of(seed: int) -> str:
+    """From one seed on, every second spec has a switch."""
+    return "switches" if seed >= SWITCHES_FROM and seed % 2 else TURNS[seed % len(TURNS)]

@@ -14,16 +14,19 @@ import compare_engines
 from class_styles import STYLES
 from engine_runs import ENGINES
 from random_cases import Draft
-from spec_families import TURNS
+from spec_families import SWITCHES_FROM, TURNS
 
+from model_check.bounded.bmc import bmc
 from model_check.bounded.circuit import TRUE
 from model_check.prove.prover import Discharge
 from spec.language import SpecError, ir
 from spec.language.live.marks import KINDS
 
+SEEDS = (*range(2 * len(TURNS)), *range(SWITCHES_FROM + 1, SWITCHES_FROM + 8, 2))
+
 
 def test_all_engines_agree_with_cpython(tmp_path):
-    reports = [compare_engines.compare(seed, tmp_path, ENGINES) for seed in range(2 * len(TURNS))]
+    reports = [compare_engines.compare(seed, tmp_path, ENGINES) for seed in SEEDS]
     assert [report.findings for report in reports if report.findings] == []
     answered = {name for report in reports for name, answer in report.answers.items() if answer != "refused"}
     assert answered == {"oracle", *ENGINES}
@@ -68,3 +71,34 @@ def test_the_command_goes_on_where_its_log_ends(tmp_path):
     for end in ("110", "400"):
         subprocess.run([sys.executable, compare_engines.__file__, "100", end, "--log", log], check=True)
     assert [json.loads(line)["seed"] for line in log.read_text().splitlines()] == list(range(100, 400))
+
+
+def test_bmc_reports_a_step_without_a_value_whose_model_also_violates_a_property(load_spec):
+    with pytest.raises(SpecError, match="is undefined"):
+        bmc(load_spec(BELOW_ZERO).Counter(), 1)
+
+
+BELOW_ZERO = """
+from ionian import *
+
+class Count(Ordered):
+    pass
+
+class Counter(Protocol):
+    default_scope = Scope(count=2)
+    x: Count
+    moved: bool
+
+    def init(self) -> None:
+        self.x = Count(0)
+        self.moved = False
+
+    @action
+    def down(self) -> None:
+        self.moved = True
+        self.x -= 1
+
+    @action_property
+    def moves(self, after: "Counter") -> bool:
+        return after.moved
+"""

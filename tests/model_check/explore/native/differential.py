@@ -47,7 +47,10 @@ def result(find: Callable[[], dict[str, object]]) -> dict[str, object]:
     try:
         with np.errstate(over="ignore"):
             return find()
-    except ScopeError:
+    except ScopeError as error:
+        # For a user, the interpreter would answer. Here, these two are faults of the engine.
+        if "but CPython does" in str(error) or "cannot compile" in str(error):
+            return {"fault": str(error)}
         raise
     except IonianError as error:
         return {"undefined": str(error)}
