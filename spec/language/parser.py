@@ -19,8 +19,8 @@ from spec.language.checks import check_protocol
 from spec.language.environment import Environment
 from spec.language.errors import SpecError, nearest_or
 from spec.language.live.functions import Definition, read_function
-from spec.language.live.marks import PROPERTY_KINDS
-from spec.language.live.members import Declaration, Members
+from spec.language.live.marks import KINDS, PROPERTY_KINDS
+from spec.language.live.members import Declaration, Members, refuse_decorator
 from spec.language.live.reading import Reading
 from spec.language.source import Source, class_text, docstring, without_docstring
 from spec.language.statements import BodyParser
@@ -141,6 +141,18 @@ class Definitions:
             return ir.Procedure(tree.name, tuple(parameters), body, doc, place)
         expression = BodyParser(source, self, env).value_body(tree.body, read_value_type(source, tree.returns), tree)
         return ir.Helper(tree.name, tuple(parameters), expression, doc, place)
+
+
+def decoration(tree: ast.FunctionDef) -> str:
+    """The kind of a method by its text alone. The parser asks the live function instead: `Definition.kind`."""
+    written = (ast.unparse(decorator).partition("(")[0].rpartition(".")[2] for decorator in tree.decorator_list)
+    return next((name for name in written if name in KINDS), "init" if tree.name == "init" else "")
+
+
+def check_decorators(source: Source, tree: ast.FunctionDef) -> None:
+    """Refuse decorators that are not the language's by their text alone, and more than one."""
+    if len(tree.decorator_list) > bool(decoration(tree)):
+        refuse_decorator(source, tree)
 
 
 def check_signature(source: Source, tree: ast.FunctionDef, method: bool = True) -> None:
@@ -286,7 +298,7 @@ def _declare(definitions: Definitions, declared: Declaration) -> None:
     if name in definitions.switches or is_constant(source, item.annotation):
         if item.value is not None:
             source.error(item.value, f"the constant `{name}` has a value here", f"set it in `default_scope`: Scope({name}={ast.unparse(item.value)})")
-        if name in dir(definitions.members.base):
+        if name in (*dir(definitions.members.base), "_names", "_maps"):
             source.error(item, f"Ionian uses the name `{name}` itself", "choose another name")
         definitions.constants[name] = doc
         return
