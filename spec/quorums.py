@@ -24,6 +24,8 @@ def weighted(weights: Iterable[int]) -> QuorumSystem:
     def system(size: int) -> tuple[frozenset[int], ...]:
         if len(given) != size:
             raise ScopeError(f"got {len(given)} weights for {size} members; give one for each member")
+        if sum(given) <= 0:
+            raise ScopeError("the weights must add up to more than 0; give some member a weight")
         heavy = [frozenset(c) for n in range(1, size + 1) for c in itertools.combinations(range(size), n) if 2 * sum(given[i] for i in c) > sum(given)]
         return tuple(q for q in heavy if not any(other < q for other in heavy))
 

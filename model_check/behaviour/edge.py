@@ -12,13 +12,14 @@ from contextlib import suppress
 from dataclasses import replace
 from itertools import chain
 
-from spec.language import Protocol, ScopeError, State, Step, ir
+from spec.language import Map, Protocol, ScopeError, State, Step, ir
 from spec.language.errors import LeavesScope
 from spec.language.types import SeqType, SortType, sorts_of
 from spec.language.values import Undefined
 
 _GROWTH = (1, 4, 32)
 """The numbers of further elements that are tried, until a step stays within the scope."""
+_MOST_GROWTH = 128
 _MISFIT = (KeyError, ScopeError, Undefined, AttributeError, TypeError, ValueError)
 """A state need not fit a larger scope: a map lacks the new keys, for example."""
 
@@ -52,16 +53,49 @@ def needs_larger_scope(protocol: Protocol, state: State, name: str) -> bool:
     action = protocol.ir.action(name)
     if not guard_follows_sum(action):
         return True
+    try:
+        return _possible_with_room(protocol, action, state)
+    except _MISFIT:
+        return True
+
+
+def _possible_with_room(protocol: Protocol, action: ir.Action, state: State) -> bool:
     for larger in _larger(protocol, action):
-        try:
-            outcomes = [larger.outcome(state, step) for step in larger.choices(action, state)]
-        except _MISFIT:
-            return True
-        if any(isinstance(outcome, State) for outcome in outcomes):
-            return True
-        if not any(isinstance(outcome, LeavesScope) for outcome in outcomes):
+        outcomes = _unrefused(larger, action, state, larger.choices(action, state))
+        if not outcomes:
             return False
-    return True
+        if any(isinstance(outcome, State) for outcome in outcomes.values()):
+            return True
+    if any(step in outcomes for step in protocol.choices(action, state)):
+        return True
+    # In `x + c`, the greatest arguments of each scope leave it. So give them room, too.
+    *_, largest = _larger(larger, action)
+    return bool(_unrefused(largest, action, state, outcomes))
+
+
+def _unrefused(
+    larger: Protocol, action: ir.Action, state: State, steps: Iterable[Step]
+) -> dict[Step, State | LeavesScope]:
+    """The outcomes of those steps that no guard forbids in a larger scope."""
+    wider = _with_new_keys(larger, action, state)
+    outcomes = ((step, larger.outcome(wider, step)) for step in steps)
+    return {step: found for step, found in outcomes if isinstance(found, State | LeavesScope)}
+
+
+def _with_new_keys(larger: Protocol, action: ir.Action, state: State) -> State:
+    """The state in a larger scope. Entries that no step can have changed are as `init` sets them."""
+    passed = sorts_passed(action)
+    maps = {v.name for v in larger.ir.variables if passed.intersection(v.keys)}
+    if not maps or larger.ir.init.parameters:
+        return state
+    for node in ir.walk_all(larger.ir.actions):
+        if isinstance(node, ir.ForEach) or (isinstance(node, ir.Store) and not node.keys):
+            maps -= ir.written(node)
+    values = dict(state.items())
+    for initial in larger.initial_states():
+        for name in maps:
+            values[name] = Map(dict([*initial[name].items(), *state[name].items()]))
+    return State(tuple(values), tuple(values.values()))
 
 
 def with_room(protocol: Protocol, state: State, step: Step) -> Protocol:
@@ -88,13 +122,20 @@ def _larger(protocol: Protocol, action: ir.Action) -> Iterator[Protocol]:
         isinstance(node, ir.SubsetDomain | ir.QuorumDomain | ir.IsQuorum) and node.sort in passed
         for node in ir.walk(action)
     )
-    for growth in _GROWTH[:1] if has_subsets else _GROWTH:
+    for growth in _GROWTH[:1] if has_subsets else (*_GROWTH, *_long_stride(action)):
         sizes = dict(protocol.context.sizes)
         for sort in passed:
             sizes[sort.cls] += growth
         larger = copy.copy(protocol)
         larger.context = replace(protocol.context, sizes=sizes)
         yield larger
+
+
+def _long_stride(action: ir.Action) -> list[int]:
+    """The room for a sum such as `x + 100`, if the usual growth is too little."""
+    parts = ir.walk_all(tuple(ir.leaving_scope(action)))
+    stride = max((part.value or 0 for part in parts if isinstance(part, ir.Const)), default=0)
+    return [stride] if _GROWTH[-1] < stride <= _MOST_GROWTH else []
 
 
 def depends_on_names(*actions: ir.Action) -> ir.Place | None:

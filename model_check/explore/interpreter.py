@@ -150,7 +150,8 @@ class RefinementMapping:
 
     def allows_initially(self, state: State) -> bool:
         """Whether the abstract state is an initial state of the abstract protocol."""
-        return self.image(state) in self.abstract.initial_states()
+        with guarded(self.abstract, "init", None):
+            return self.image(state) in self.abstract.initial_states()
 
     def allows(self, state: State, after: State) -> bool:
         """Whether a step is a step of the abstract protocol, or a stutter."""

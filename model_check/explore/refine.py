@@ -94,7 +94,19 @@ def refine(
         refinement=mapping.name,
         progress=progress,
     )
-    result = RefinementResult(**vars(search(protocol, options, on)), abstract=abstract.ir.name, mapping=mapping.name)
+    result = _refine_by(protocol, mapping, options, on)
+    for other in protocol.ir.refinements:
+        if other.target is mapping.target and other.name != mapping.name and result.verdict == "holds":
+            further = _refine_by(protocol, other, replace(options, refinement=other.name, save=None), on)
+            if further.verdict != "holds":
+                return further
+            result.checked += further.checked
+    return result
+
+
+def _refine_by(protocol: Protocol, mapping: ir.Refinement, options: Options, on: str | None) -> RefinementResult:
+    """Check one of the mappings to an abstract protocol."""
+    result = RefinementResult(**vars(search(protocol, options, on)), abstract=mapping.target.ir.name, mapping=mapping.name)
     judge = RefinementMapping(protocol, mapping.name)
     trace = next((Trace(result.origin, s) for s in protocol.initial_states() if not judge.allows_initially(s)), result.trace)
     if trace is not None:

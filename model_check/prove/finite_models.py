@@ -142,10 +142,12 @@ def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counte
 def _initial(cluster: Protocol, name: str) -> Counterexample | None:
     """Find an initial state that violates a lemma, or whose image is not an initial state of the abstract protocol."""
     goal = next((p for p in cluster.ir.properties if p.name == name), None)
-    for state in cluster.initial_states():
+    with guarded(cluster, "init", None):
+        states = cluster.initial_states()
+    for state in states:
         if goal is None:
             images = _images(cluster, name, (state,))
-            if images and images[0] not in RefinementMapping(cluster, name).abstract.initial_states():
+            if images and not RefinementMapping(cluster, name).allows_initially(state):
                 return Counterexample(name, (state,), (), None, images=images)
             continue
         with guarded(cluster, f"property `{name}`", state):

@@ -7,6 +7,7 @@ import signal
 import sys
 import threading
 import time
+import traceback
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
@@ -18,6 +19,7 @@ import z3
 from model_check.prove.obligations import Obligation
 from model_check.prove.prover import Discharge, Limits, Prover
 from spec.language import IonianError, Protocol
+from spec.language.errors import InternalError
 
 _SPAWN = multiprocessing.get_context("spawn")
 _STOPS = (signal.SIGINT, signal.SIGTERM)
@@ -43,8 +45,14 @@ def _serve(task: Task, pipe: Connection) -> None:
             pipe.send(_discharge(prover, obligation, task.hints.get(obligation)))
     except IonianError as error:
         pipe.send(error)
-    except (EOFError, BrokenPipeError):
+    except (EOFError, ConnectionError):
         pass
+    except (MemoryError, z3.Z3Exception):
+        raise  # the parent leaves the obligation open
+    except Exception as error:
+        bug = InternalError(f"internal error: {type(error).__name__}: {error}")
+        bug.add_note(traceback.format_exc())
+        pipe.send(bug)
 
 
 def _discharge(prover: Prover, obligation: Obligation, hint: Discharge | None) -> Discharge:

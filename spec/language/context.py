@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from typing import Any
 
 from spec.language.errors import ScopeError
 
@@ -50,6 +51,8 @@ class Context:
     without: frozenset[str] = frozenset()
     quorums: Mapping[type, QuorumSystem] = field(default_factory=dict)
     constants: Mapping[str, int] = field(default_factory=dict)
+    set_class: type[frozenset[Any]] = frozenset
+    """The class of quorums and subsets (`set_order.py`)."""
 
 
 _active: list[Context] = []

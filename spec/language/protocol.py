@@ -21,6 +21,7 @@ from spec.language.live.marks import Mark, generated
 from spec.language.live.reading import clear_caches, members_of, reading_of, until_read_again
 from spec.language.live.witness import compare
 from spec.language.parser import read_protocol
+from spec.language.set_order import AscendingSet, ascending, order_matters
 from spec.language.source import class_text
 from spec.language.switches import with_switches
 from spec.language.types import SortType, elements_of
@@ -243,12 +244,14 @@ class Protocol:
         switches = _set_switches(self, has_quorums=bool(quorums))
         self.without = frozenset(self.rule_named(name) for name in without)
         self.quorum_systems = dict(quorums or {})
+        _check_quorum_sorts(self)
         by_name = {s.name: s.cls for s in self.ir.sorts}
         systems = {cls: self.quorum_systems.get(sort_option(name), majorities) for name, cls in by_name.items()}
         constants = {name: self.scope.sizes[name] for name, _ in self.ir.constants} | switches
         self.context = Context({c: self.scope.sizes[sort_option(n)] for n, c in by_name.items()}, self.without, systems, constants)
         self._names = tuple(v.name for v in self.ir.variables)
         self._maps = self._maps_by_action()
+        self.context.set_class = _set_class(type(self))  # type: ignore[arg-type]  # classes are hashable
 
     @classmethod
     @until_read_again
@@ -327,7 +330,10 @@ class Protocol:
     def frame(self, state: State, thaw: frozenset[str] = frozenset()) -> Any:
         """An instance whose attributes are the state's variables; maps in `thaw` may be assigned to."""
         frame = object.__new__(type(self))
-        for name, value in state.items():
+        variables = state.items()
+        if self.context.set_class is AscendingSet:
+            variables = [(name, ascending(value)) for name, value in variables]
+        for name, value in variables:
             frame.__dict__[name] = value.thawed() if name in thaw else value
         return frame
 
@@ -410,7 +416,7 @@ class Protocol:
                 if keys:
                     key = tuple(chosen[k.name] for k in keys if isinstance(k, tree.Name))
                     held = held[key if len(key) > 1 else key[0]]
-                return sorted(held, key=sort_key)
+                return sorted(ascending(held) if self.context.set_class is AscendingSet else held, key=sort_key)
             case _:
                 raise AssertionError(domain)
 
@@ -464,6 +470,21 @@ def _read(cls: type[Protocol]) -> None:
     cls.ir, cls.syntax_tree = reading.ir, class_text(cls).tree
     reading.members = members_of(cls)
     type.__setattr__(cls, "__reading__", reading)
+
+
+def _check_quorum_sorts(protocol: Protocol) -> None:
+    """Raise ScopeError for a quorum system that would be ignored, because no sort has its name."""
+    sorts = protocol.sort_names()
+    for name in protocol.quorum_systems:
+        if name not in sorts:
+            known = f"its sorts are {', '.join(sorts)}{did_you_mean(str(name), sorts)}"
+            raise ScopeError(f"quorums: {protocol.ir.name} has no sort `{name}`; {known}")
+
+
+@until_read_again
+@functools.lru_cache(maxsize=64)
+def _set_class(cls: type[Protocol]) -> type[frozenset[Any]]:
+    return AscendingSet if order_matters(cls.ir.init, *cls.ir.actions) else frozenset
 
 
 def _set_switches(protocol: Protocol, has_quorums: bool) -> dict[str, bool]:

@@ -32,6 +32,34 @@ def test_a_step_of_a_larger_scope_is_no_deadlock(edits, engine, ionian, changed)
     assert (status, "1 of them ends only because of the scope" in text) == (0, True)
 
 
+def with_map(guard):
+    return {
+        "import Ordered": "import Map, Ordered",
+        "tries: Count": "tries: Count\n    seen: Map[Count, bool]",
+        "= Count(0)": "= Count(0)\n        self.seen = Map({c: False for c in Count})",
+        "self.tries + 1 <= 2": guard,
+    }
+
+
+def with_argument(guard):
+    return {"retry(self)": "retry(self, c: Count)", "self.tries + 1 <= 2": guard}
+
+
+@pytest.mark.parametrize(
+    ("edits", "status"),
+    [
+        (with_map("not self.seen[self.tries + 1] and self.tries < 2"), 1),
+        (with_map("not self.seen[self.tries + 1]"), 0),
+        (with_argument("c > 0 and self.tries + c <= 2"), 1),
+        (with_argument("c > 0 and self.tries + c <= 3"), 0),
+        (with_argument("self.tries + 100 == c"), 0),
+        ({"+ 1 <=": "+ 100 <="}, 1),
+    ],
+)
+def test_maps_arguments_and_long_strides_hide_no_deadlock(edits, status, engine, ionian, changed):
+    assert ionian(f"check {changed('guard_after_sum.py', edits)} --engine {engine}")[0] == status
+
+
 def test_a_violation_behind_a_sum_asks_for_a_larger_scope(engine, ionian, changed):
     guard = "any(self.term[p] + 1 == self.term[n] for p in Node)"
     path = changed("edge_symmetry.py", {guard: "self.term[n] + 1 > 1"})

@@ -34,7 +34,7 @@ count as steps.
 
 **What is given up.** A step without any effect that only a dead message allows is not taken. So two errors may show only
 without `--eager`: an expression without a value in such a receipt, and an action property that fails on a step that changes
-nothing.
+nothing. If the audit's sample shows such a property, the search is repeated without `--eager`.
 
 **Evidence.** On random protocols (160, and 4,000 in the long tests), CPython reaches the same states with and without the
 reduction, messages aside. Nine mistakes planted in the analysis are all found. Both explorers visit the same states.
