@@ -89,6 +89,7 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: b
     if stats:
         scope = ", ".join(f"{n}={s}" for n, s in removal.experiment.scope.sizes.items())
         bounds = f"; only through states that satisfy {', '.join(removal.experiment.constraints)}" if removal.experiment.constraints else ""
+        bounds += f"; only the actions {', '.join(removal.experiment.actions)}" if removal.experiment.actions else ""
         put(out, f"{scope}, {counted(result.distinct_states, 'state')}, {duration(removal.seconds)}{bounds}", 2, style="dim")
 
 

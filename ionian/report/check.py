@@ -161,6 +161,8 @@ def _searched(result: Result) -> str:
     found += reductions(result)
     if bounds.max_depth is not None:
         found.append(f"at most {bounds.max_depth} steps deep")
+    if bounds.actions:
+        found.append(f"only {len(bounds.actions)} of the actions")
     if bounds.constraints:
         few = len(bounds.constraints) == 1
         found.append(f"only through states that satisfy {bounds.constraints[0] if few else f'{len(bounds.constraints)} constraints (--stats explains them)'}")
@@ -335,7 +337,7 @@ def _shortest(result: Result) -> str:
     protocol = result.origin.protocol
     if result.eager and protocol and Ladder.of(type(protocol)).unreduced_scope(protocol.scope) == protocol.scope:
         return "; --no-eager finds the shortest run"
-    if result.eager or result.bounds.constraints:
+    if result.eager or result.bounds.constraints or result.bounds.actions:
         return "; a shorter run may exist"
     # A limit of the depth does not matter: the search is breadth-first.
     return f", the fewest from {result.bounds.start}" if result.bounds.start else ", the fewest possible"

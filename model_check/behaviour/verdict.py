@@ -43,9 +43,11 @@ class Bounds:
     constraints: tuple[str, ...] = ()
     max_depth: int | None = None
     start: str = ""
+    actions: tuple[str, ...] = ()
+    """The only actions that were taken; empty for all."""
 
     def __bool__(self) -> bool:
-        return bool(self.constraints) or self.max_depth is not None or bool(self.start)
+        return bool(self.constraints or self.actions) or self.max_depth is not None or bool(self.start)
 
 
 @dataclass(kw_only=True, repr=False)

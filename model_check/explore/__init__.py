@@ -39,6 +39,7 @@ Also in this folder:
 - `memory.py`, `estimate.py`: the limit of memory, and the expected number of states.
 - `cache.py`: machine code and tables on disk (`behaviour/cache_folder.py` says where).
 - `spec_digest.py`: names a spec in saved searches and in the cache.
+- `fewer_actions.py`: searches with only some actions.
 - `gaps.py`: what a search never reached.
 - `distinct_values.py`: makes counterexamples easier to read.
 - `state_graph.py`: the states as a networkx graph.

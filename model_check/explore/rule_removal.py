@@ -14,13 +14,16 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from model_check.behaviour.verdict import as_json, properties_of
+from model_check.behaviour.trace import Origin
+from model_check.behaviour.verdict import as_json, confirm, properties_of
 from model_check.explore.check import Result, check
 from model_check.explore.contract import Progress
 from model_check.explore.distinct_values import with_distinct_values
+from model_check.explore.fewer_actions import with_actions, without_needless_steps
 from model_check.explore.ladder import Ladder
 from spec.language import IonianError, Protocol, Rung, Scope, ir
 from spec.language.context import QuorumSystem
+from spec.language.switches import switches_for
 from spec.language.values import rule_id
 from spec.quorums import explicit
 
@@ -38,6 +41,8 @@ class Experiment:
     properties: tuple[str, ...] | None = None
     quorums: Mapping[str, QuorumSystem] | None = None
     cover: bool = False
+    actions: tuple[str, ...] = ()
+    """The only actions that the search takes; empty for all."""
 
 
 @dataclass(frozen=True)
@@ -62,6 +67,7 @@ class RemovalResult:
         """The row as JSON values."""
         figures = {name: getattr(self.result, name) for name in ("verdict", "distinct_states", "trace")}
         asked = {"rule": self.rule, "scope": dict(self.experiment.scope.sizes), "constraints": self.experiment.constraints}
+        asked |= {"actions": self.experiment.actions} if self.experiment.actions else {}
         shown = self.result.trace.origin.scope.sizes if self.result.trace is not None else None
         return {**as_json({**asked, **figures, "trace_scope": shown}), "property": self.result.property or None, "length": self.length, "seconds": self.seconds}
 
@@ -120,6 +126,39 @@ EXPERIMENTS: dict[str, tuple[Experiment, ...]] = {
 }
 
 
+def _deployed() -> tuple[Experiment, ...]:
+    """The experiments of DeployedRaft and AnyRaft. Each takes only the actions that its rule concerns."""
+    alone = ("timeout", "handle_request_vote", "handle_vote_reply", "become_leader", "advance_commit")
+    copies = (*alone, "append_entries", "handle_append_entries", "handle_append_reply")
+    writes = (*copies, "client_request")
+    changes = (*copies, "change_members")
+    reads = (*writes, "begin_read", "confirm_read", "answer_read")
+    leases = (*writes, "expire_lease", "read_by_lease")
+    three = Scope(node=3, term=2, index=2, value=1)
+    members = three.replace(members=1)
+    rows = (
+        ("leader counts what it has written", _TWO_TERMS, (*writes, "lose_unwritten")),
+        ("commit before a change", members.replace(node=4, term=3, index=1), changes),
+        ("one change at a time", members, changes),
+        ("end the joint configuration first", members, changes),
+        ("a joint configuration needs both majorities", members, changes),
+        ("a simple change concerns one voter", members, (*changes, "client_request")),
+        ("a read needs a majority", three.replace(reads=1), reads),
+        ("confirm no earlier term", three.replace(reads=1), reads),
+        ("read at an entry of the term", three.replace(reads=1), reads),
+        ("read at the commit index or later", three.replace(reads=1), reads),
+        ("wait for old leases", three.replace(leases=1), leases),
+        ("read only within the lease", three.replace(leases=1), leases),
+        ("a lease needs an entry of the term", three.replace(leases=1), leases),
+    )
+    calm = ("one_candidate_per_term", "elections_are_won")
+    own = (Experiment(rule, scope, calm, cover=True, actions=actions) for rule, scope, actions in rows)
+    return (*(replace(e, actions=(*writes, "restart")) for e in EXPERIMENTS["Raft"]), *own)
+
+
+EXPERIMENTS |= dict.fromkeys(("DeployedRaft", "AnyRaft"), _deployed())
+
+
 def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
     """The experiments of a shipped protocol. For other protocols: each rule, at its rung or the default scope. Raises IonianError if there are no rules."""
     known = EXPERIMENTS.get(protocol.__name__) if protocol.__module__.startswith("spec.") else None
@@ -133,7 +172,7 @@ def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
     ladder, cover = Ladder.of(protocol), "eager" in protocol.default_reductions
     found = []
     for rule, name in protocol.ir.rules:
-        rung = ladder.showing([rule]) or Rung(scope)
+        rung = ladder.showing([rule]) or Rung(scope.replace(**dict.fromkeys(switches_for(protocol.ir, rule, scope), 1)))
         found.append(Experiment(name, rung.scope, cover=cover and not rung.unreduced))
     return tuple(found)
 
@@ -155,11 +194,16 @@ def run_experiment(
     """
     removed = () if experiment.quorums else (experiment.rule,)
     broken = protocol(experiment.scope, without=removed, quorums=experiment.quorums)
-    search = partial(check, broken, engine=engine, workers=workers, constraints=experiment.constraints, progress=progress)
-    result = search(symmetry=not experiment.quorums, cover=experiment.cover, properties=experiment.properties or properties_of(protocol))
+    searched = with_actions(broken, experiment.actions) if experiment.actions else broken
+    search = partial(check, searched, engine=engine, workers=workers, constraints=experiment.constraints, progress=progress)
+    result = search(symmetry=not experiment.quorums, cover=experiment.cover, properties=experiment.properties or properties_of(broken))
+    result.bounds = replace(result.bounds, actions=experiment.actions)
+    if experiment.actions and result.trace is not None:
+        result.origin = Origin.of(broken)
+        result.trace, result.explanation = confirm(broken, result.property, without_needless_steps(broken, result.trace))
     if result.trace is not None and result.explanation is not None:
         result.trace, result.explanation = with_distinct_values(broken, result.trace, result.explanation)
-    if result.verdict == "holds" and (temporal := tuple(p.name for p in protocol.ir.properties if p.kind in ir.TEMPORAL)):
+    if result.verdict == "holds" and (temporal := tuple(p.name for p in broken.ir.properties if p.kind in ir.TEMPORAL)):
         # The rule may serve liveness, which needs a search without symmetry.
         result = search(properties=temporal)
     written = dict(protocol.ir.rules).get(rule_id(experiment.rule), experiment.rule)

@@ -9,9 +9,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from dataclasses import fields, replace
+from itertools import combinations
 from typing import Any, TypeGuard
 
 from spec.language import ir
+from spec.language.context import Scope
 from spec.language.types import BOOL
 
 _WITH_PARTS = (
@@ -50,6 +52,21 @@ def with_switches(protocol: ir.ProtocolIR, on: Collection[str]) -> ir.ProtocolIR
     init = replace(found.init, body=tuple(s for s in found.init.body if not ir.written(s) & unused))
     variables = tuple(v for v in found.variables if v.name not in unused)
     return replace(found, init=init, variables=variables)
+
+
+def switches_for(protocol: ir.ProtocolIR, rule: str, scope: Scope) -> tuple[str, ...]:
+    """The fewest switches that a scope must also turn on, so that some step meets a rule."""
+    on = [name for name, _ in protocol.switches if scope.sizes.get(name)]
+    off = [name for name, _ in protocol.switches if name not in on]
+    if not off:
+        return ()
+    for count in range(len(off) + 1):
+        for more in combinations(off, count):
+            found = with_switches(protocol, (*on, *more))
+            nodes = ir.walk_all((found.init, *found.actions))
+            if any(isinstance(n, ir.Require | ir.InForce) and n.rule == rule for n in nodes):
+                return more
+    return ()
 
 
 def _variables_in(protocol: ir.ProtocolIR) -> set[str]:

@@ -13,6 +13,7 @@ from ionian.cli.main import run
 from model_check.explore.check import check
 from model_check.explore.rule_removal import EXPERIMENTS, Experiment, RemovalResult, experiments_for, run_experiment
 from spec.consensus import Consensus
+from spec.deployed_raft import DeployedRaft
 from spec.etcd_raft.protocol import EtcdRaft
 from spec.language import Protocol
 from spec.paxos import Paxos
@@ -28,7 +29,7 @@ def found_for(protocol: type[Protocol], experiment: Experiment) -> tuple[str, in
     return broken.result.property, broken.length
 
 
-@pytest.mark.parametrize("protocol", [Consensus, Voting, Paxos, Raft])
+@pytest.mark.parametrize("protocol", [Consensus, Voting, Paxos, Raft, DeployedRaft])
 def test_every_rule_has_an_experiment(protocol: type[Protocol]) -> None:
     removed = {e.rule for e in EXPERIMENTS[protocol.__name__] if not e.quorums}
     assert removed == {name for _, name in protocol.ir.rules}
