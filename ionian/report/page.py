@@ -21,7 +21,7 @@ from model_check.behaviour.wording import first_line
 from model_check.explore.refine import refused_images
 from spec.language import Protocol, State, ir
 from spec.language.types import RecordType, SetType
-from spec.language.values import Map, show, sort_key
+from spec.language.values import SparseMap, Map, show, sort_key
 
 _TEMPLATE, _STYLE = Path(__file__).with_name("page.html"), Path(__file__).with_name("style.css")
 
@@ -110,7 +110,7 @@ def _refinement_reason(abstract: str, trace: Trace, images: tuple[State, ...]) -
 
 def _variable(variable: ir.Variable, value: Any) -> Json:
     """A variable's name and meaning. For a map, also the names of its keys: one list for each key sort."""
-    keys = [key if isinstance(key, tuple) else (key,) for key, _ in value.items()] if isinstance(value, Map) else []
+    keys = [key if isinstance(key, tuple) else (key,) for key, _ in value.items()] if _is_table(value) else []
     labels: list[Json] = [list(dict.fromkeys(map(show, column))) for column in zip(*keys, strict=True)]
     return {"name": variable.name, "doc": variable.doc, "history": variable.kind == "history", "keys": labels, "members": _has_members(variable)}
 
@@ -138,7 +138,12 @@ def _changes(protocol: ir.ProtocolIR, before: State | None, after: State) -> Ite
 
 def _entries(value: Any) -> list[Any]:
     """The values of a map in the order of its keys. For any other value, a list of this value."""
-    return [entry for _, entry in value.items()] if isinstance(value, Map) else [value]
+    return [entry for _, entry in value.items()] if _is_table(value) else [value]
+
+
+def _is_table(value: object) -> bool:
+    """A sparse map has other keys in each state, so the page shows it as one value."""
+    return isinstance(value, Map) and not isinstance(value, SparseMap)
 
 
 def _members(members: frozenset[Any]) -> Json:

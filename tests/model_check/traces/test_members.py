@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from ionian.report.page import write_recording
+from ionian.report.traces import recording_of
 from model_check.behaviour.input_lines import InputError
 from model_check.traces.validate import check_trace
 from tests.model_check.traces.ionian_traces import HEADER, LEADS, REPLICATION, Line, call, checked, message, receive, send, start, step, stored
@@ -191,6 +193,11 @@ CASES = Path(__file__).parent / "cases"
 def test_a_leader_may_lose_an_entry_that_the_others_committed_without_it():
     """b and c are a majority at the commit. That d is added before a's crash changes nothing."""
     assert check_trace(CASES / "commit_without_leader.ndjson").verdict == "valid"
+
+
+def test_the_page_of_a_run_shows_its_configurations():
+    result = check_trace(CASES / "commit_without_leader.ndjson", most_steps=100)
+    assert "Configuration(voters={a, b, c, d}, old_voters={})" in write_recording(recording_of(result))
 
 
 def test_a_leader_must_not_lose_a_copy_that_it_counted_before_it_removed_itself():
