@@ -38,7 +38,7 @@ _PAGE = """\
 ## Proofs
 
 `python -m benchmarks.proofs`. {machine}
-Times run from start to exit. Each proof is repeated with five seeds, and the slowest run is shown.
+Times run from start to exit. The proofs of Paxos and Raft are repeated with five seeds, and the slowest run is shown.
 
 {proofs}
 
@@ -145,11 +145,12 @@ def _page(quick: bool) -> tuple[str, bool]:
         return proof_table([measure("prove", "voting")]), False
     proofs, older = prove(), os.environ.get(OLDER, "")
     repeated = prove(older) if older else []
+    deployed = [measure("prove", spec, "--jobs", "2") for spec in ("deployed-raft", "any-raft")]
     bounded = [measure(*arguments) for arguments in (*BOUNDED.values(), *NEAR.values(), INDUCTION)]
     print_targets(targets(proofs, bounded))
     page = _PAGE.format(
         machine=conditions(),
-        proofs=proof_table(worst_runs(proofs)),
+        proofs=proof_table([*worst_runs(proofs), *deployed]),
         older=proof_table(worst_runs(repeated)) if repeated else f"Not measured with an older solver: set {OLDER} to a folder that contains one.",
         bounded=table(["command", "verdict", "s"], [(f"`{m.command}`", m.result["verdict"], f"{m.seconds:.1f}") for m in bounded]),
         peer=peer(worst_runs(proofs)),

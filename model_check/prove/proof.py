@@ -12,6 +12,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
 from model_check.behaviour.gate import Grounds, objection
@@ -25,6 +26,7 @@ from model_check.prove.needs_scope import refuse_what_needs_a_scope
 from model_check.prove.obligations import IMPLICATION, Obligation, obligations_of
 from model_check.prove.processes import Task, discharge_all
 from model_check.prove.prover import Discharge, Limits
+from model_check.prove.switched_off import provable_part
 from spec.language import Protocol, SpecError, ir
 from spec.language.errors import nearest_or
 from spec.language.protocol import refresh
@@ -227,6 +229,7 @@ def prove(
     Ctrl-C ends the run in good order. The result then has the obligations discharged so far.
     """
     began = time.perf_counter()
+    load = partial(provable_part, load)
     protocol = load()
     check_provable(protocol)
     removed = frozenset(protocol.rule_named(name) for name in without)

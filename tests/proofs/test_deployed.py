@@ -6,17 +6,21 @@ from types import FunctionType
 import pytest
 import z3
 
+from model_check.explore.cross_check import Claim, cross_check
 from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.ledger import read_ledger
 from model_check.prove.obligations import Obligation, obligations_of, untouched
 from model_check.prove.proof import prove
 from model_check.prove.prover import Limits, Prover
+from model_check.prove.switched_off import provable_part
 from proofs import find_proof
 from proofs.any_raft import AnyRaftProof
 from proofs.deployed.drift import lease_ends_first
 from proofs.deployed_raft import DeployedRaftProof
+from proofs.raft import RaftProof
 from spec.any_raft import AnyRaft
 from spec.deployed_raft import DeployedRaft
+from spec.language import Scope
 from spec.replicated_log import Index
 from tests.spec.deployed_play import A, B, C, D, Play, X
 
@@ -54,6 +58,20 @@ def test_the_lemmas_hold_in_a_run_with_changes_and_a_deposed_reader():
     assert play.run.peek("read_is_behind", A)
     assert play.rule_against("answer_read", A) == "a read needs a majority"
     assert play.false_invariants() == []
+
+
+class WithoutFacts(RaftProof, DeployedRaft):
+    """A user's proof that knows nothing of members."""
+
+
+def test_a_proof_without_counting_facts_covers_fixed_members_and_says_so():
+    part = provable_part(lambda: WithoutFacts)
+    assert [a.name for a in part.ir.actions] == [a.name for a in DeployedRaft().ir.actions]
+    assert part.leaves_out.startswith("members, reads, leases (switched off")
+    obligation = Obligation("become_leader", "leaders_were_elected")
+    assert Prover(part, frozenset(), Limits()).discharge(obligation, read_ledger(part)[obligation]).discharged
+    assert cross_check([part(Scope(node=1, term=1, index=1, value=1))], Claim(["log_matching"]), effort=3000).states > 10
+    assert provable_part(lambda: DeployedRaftProof) is DeployedRaftProof
 
 
 def false_facts(*without):
