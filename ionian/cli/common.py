@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, fields, replace
 from functools import wraps
 from pathlib import Path
 from typing import Any
@@ -17,9 +17,10 @@ from ionian.cli.files import result_options, together, write_counterexample, wri
 from ionian.cli.long_search import former_defaults
 from ionian.report.check import console, print_next
 from model_check.behaviour import itf
+from model_check.behaviour.inputs.file import read_text
 from model_check.behaviour.interrupts import report
 from model_check.behaviour.specs import find_protocol
-from model_check.behaviour.trace import Origin, Trace, first_wrong_step, scope_option
+from model_check.behaviour.trace import Origin, Trace, first_wrong_step, scope_option, spec_reference
 from model_check.behaviour.verdict import EXIT_STATUS, EngineResult, as_json
 from model_check.explore.check import ENGINES
 from spec.language import IonianError, Protocol, Scope, ScopeError, ir
@@ -277,16 +278,26 @@ def rebuild(origin: Origin) -> Protocol:
     return build(origin.spec, dict(origin.scope.sizes), origin.without, [f"{sort}={text}" for sort, text in origin.quorums])
 
 
+def _found_from(folder: Path, origin: Origin) -> Origin:
+    """The origin of a trace in a folder. The path of its spec is relative to where the trace was made."""
+    file, _, name = origin.spec.rpartition(":")
+    if file.endswith(".py") and not Path(file).is_file():
+        for place in (folder / file, folder / Path(file).name, folder.absolute().parent / file):
+            if place.is_file():
+                return replace(origin, spec=spec_reference(find_protocol(f"{place}:{name}")))
+    return origin
+
+
 def read_trace(path: str) -> tuple[Protocol, Trace]:
     """The trace in a file, and its protocol. Raises IonianError with the file's name if it has no trace."""
+    text = read_text(Path(path))
     try:
-        document = itf.parse(Path(path).read_text(encoding="utf-8"))
+        document = itf.parse(text)
+        document = replace(document, origin=_found_from(Path(path).parent, document.origin))
         protocol = rebuild(document.origin)
         return protocol, itf.read(document, protocol)
     except OSError as error:
-        raise IonianError(f"{path}: cannot be read: {error.strerror}") from None
-    except UnicodeDecodeError:
-        raise IonianError(f"{path}: cannot be read: it is not text in UTF-8") from None
+        raise IonianError(f"{path}: its spec cannot be read: {error.strerror}") from None
     except IonianError as error:
         raise IonianError(f"{path}: {error}") from None
 

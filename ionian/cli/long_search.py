@@ -17,7 +17,7 @@ long_search_options = together(
     click.option("--save", type=_FOLDER, metavar="DIR", help="Save the search in a new folder, so that it can go on after an early end."),
     click.option("--resume", type=_FOLDER, metavar="DIR", help="Go on with a search that --save has saved."),
     click.option("--on", type=click.Choice(FLEETS), help="Explore on a cluster: RAY_ADDRESS names it, or a local one starts (docs/check.md)."),
-    click.option("--max-time", type=click.FloatRange(min=0, min_open=True), metavar="SECONDS", help="Stop exploring after this time."),
+    click.option("--max-time", type=click.FloatRange(min=0, min_open=True), metavar="SECONDS", help="Stop after this time, compiling included."),
 )
 
 

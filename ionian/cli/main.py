@@ -135,7 +135,10 @@ def run(arguments: Sequence[str] | None = None) -> int:
     except MemoryError:
         click.echo("out of memory: choose a smaller scope, or end in good order with --max-memory", err=True)
         return INCONCLUSIVE
-    except BrokenPipeError:
+    except (BrokenPipeError, SystemExit) as error:
+        # At a closed pipe, click and rich exit with status 1, which would mean "violated".
+        if isinstance(error, SystemExit) and not isinstance(error.__context__, BrokenPipeError):
+            raise
         # The reader (`| head`) has closed the pipe. Discard the rest of the output, also when Python exits.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return INCONCLUSIVE

@@ -114,7 +114,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
 
 @click.command("run")
 @click.argument("protocol", type=click.Choice(list(PROTOCOLS)), metavar="PROTOCOL")
-@click.option("--nodes", "--servers", "nodes", type=click.IntRange(min=1), default=3, show_default=True, metavar="N", help="Number of nodes in the cluster.")
+@click.option("--nodes", "--servers", "nodes", type=click.IntRange(1, 99), default=3, show_default=True, metavar="N", help="Number of nodes in the cluster.")
 @click.option("--seed", type=int, default=0, show_default=True, metavar="K", help="Seed of the first run. The same seed gives the same run.")
 @click.option("--runs", type=click.IntRange(min=1), default=1, show_default=True, metavar="N", help="Number of runs, each with the next seed.")
 @click.option("--seconds", type=click.IntRange(min=1), default=10, show_default=True, metavar="N", help="Simulated time of each run.")
@@ -124,7 +124,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     "--drift", type=click.IntRange(0, 99), metavar="PERCENT", help="Read by leases, and let clocks drift this far, even beyond what the nodes allow for."
 )
 @click.option("--model", type=click.Choice(list(MODELS)), default="register", show_default=True, help="What clients use: a register or a key-value store.")
-@click.option("--clients", type=click.IntRange(min=1), default=5, show_default=True, metavar="N", help="Number of clients.")
+@click.option("--clients", type=click.IntRange(1, 10_000), default=5, show_default=True, metavar="N", help="Number of clients.")
 @click.option("--full", is_flag=True, help="For a run that fails, also show the cluster's settings and all faults.")
 @output_option("--history", "history_file", help_text="Write the history of the last run, for `ionian linearize`.")
 @output_option("--trace", "trace_file", help_text="Write what the nodes of the last run did, for `ionian trace validate` (raft only).")

@@ -7,6 +7,7 @@ from collections.abc import Collection
 from typing import Any
 
 from ionian.report.check import console, print_result
+from model_check.behaviour.scope_limits import searchable
 from model_check.explore.check import Result, check
 from model_check.explore.gaps import gaps
 from spec.language import Protocol, Scope
@@ -20,7 +21,7 @@ def assert_holds(spec: Protocol | type[Protocol], scope: Scope | None = None, *,
     `@leads_to` was never true, or unread history ended a run before a violation. `unreached` names those for which this is fine.
     """
     __tracebackhide__ = True
-    protocol = spec(scope) if isinstance(spec, type) else spec
+    protocol = searchable(spec, scope)
     result = check(protocol, **options)
     result.asked_scope = None if isinstance(spec, type) else scope
     missed = [name for gap in gaps(result) for name in gap.names if name not in (*unreached, *result.not_checked)]

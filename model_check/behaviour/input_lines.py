@@ -75,6 +75,10 @@ def _decoder(parse_float: Callable[[str], object]) -> json.JSONDecoder:
 def strict_json(line: int, source: str, parse_float: Callable[[str], object] = float) -> Any:
     """Like `json.loads`, but raises BadLine if a key appears twice, or if a number is NaN or infinite."""
     try:
+        if source[:1] == "{":
+            found, end = _decoder(parse_float).raw_decode(source)
+            if end == len(source):
+                return found
         return _decoder(parse_float).decode(source)
     except BadLine as bad:
         raise BadLine(line, str(bad)) from None

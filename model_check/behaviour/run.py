@@ -188,6 +188,11 @@ class Run:
             found = found[keys[0] if len(keys) == 1 else keys]
         return found.entries if type(found) is Entries else found
 
+    def peek_each(self, variables: Iterable[str], key: Any) -> list[Any]:
+        """The entries of several map variables for one key, without a copy. A sequence stays one."""
+        held = self._held
+        return [held[variable][key] for variable in variables]
+
     @property
     def length(self) -> int:
         """The number of steps taken."""

@@ -191,7 +191,7 @@ class Solver:
             left = self.deadline - time.monotonic()
             if left <= 0:
                 return None
-            self._solver.set("timeout", max(1, int(left * 1000)))
+            self._solver.set("timeout", z3_limit(left * 1000))
         assumption = z3.Bool(abs(assumed))
         return self._interruptibly(assumption if assumed > 0 else z3.Not(assumption))
 
@@ -207,3 +207,8 @@ class Solver:
                     self._solver.interrupt()
                     wait([answer], timeout=0.1)
                 raise
+
+
+def z3_limit(amount: float) -> int:
+    """A limit for Z3. It keeps 32 bits of one, so a greater amount becomes 0, which means no limit."""
+    return max(1, int(amount)) if amount < 1 << 32 else 0

@@ -6,13 +6,13 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Any
 
+from model_check.behaviour.scope_limits import searchable
 from model_check.behaviour.trace import Trace
 from model_check.behaviour.verdict import EngineError
 from model_check.explore.check import Result, search
 from model_check.explore.contract import Options, Progress, Save
 from model_check.explore.interpreter import RefinementMapping
 from spec.language import IonianError, Protocol, State, ir
-from spec.language.protocol import refresh
 
 
 @dataclass(kw_only=True, repr=False)
@@ -62,7 +62,7 @@ def refused_images(protocol: Protocol, mapping: str, trace: Trace) -> tuple[Stat
 
 
 def refine(
-    protocol: Protocol,
+    protocol: Protocol | type[Protocol],
     abstract: type[Protocol],
     *,
     engine: str = "native",
@@ -78,7 +78,7 @@ def refine(
     progress: Callable[[Progress], None] | None = None,
 ) -> RefinementResult:
     """Explore a protocol at its scope and check every step against the abstract protocol: `refine(Paxos(scope), Voting)`."""
-    refresh(protocol)
+    protocol = searchable(protocol)
     mapping = mapping_to(type(protocol), abstract)
     options = Options(
         engine=engine,

@@ -8,6 +8,7 @@ from typing import Any
 
 from model_check.behaviour.evaluation import guarded
 from model_check.behaviour.gate import Grounds
+from model_check.behaviour.scope_limits import searchable
 from model_check.behaviour.trace import Origin, replay_path
 from model_check.behaviour.verdict import EngineResult, Verdict, check_names, confirm, resolve_names
 from model_check.explore.audit.reference import AuditError
@@ -17,7 +18,6 @@ from model_check.explore.liveness.graph import temporal
 from model_check.explore.random_walks import Task, Walked
 from model_check.explore.random_walks import walk as walk_by_interpreter
 from spec.language import IonianError, Protocol
-from spec.language.protocol import refresh
 
 _SECOND_OPINION = 20_000
 """The steps in which the interpreter looks for a violation after an audit has failed."""
@@ -63,7 +63,7 @@ class Simulation(EngineResult, Walked):
 
 
 def simulate(
-    protocol: Protocol,
+    protocol: Protocol | type[Protocol],
     *,
     engine: str = "native",
     seed: int = 0,
@@ -78,7 +78,7 @@ def simulate(
     The walks prefer what is rare (`walk_guide.py`). With `uniform`, each possible action is as likely as any other.
     Raises IonianError for arguments that do not fit the protocol, and SpecError if an expression of the spec has no value.
     """
-    refresh(protocol)
+    protocol = searchable(protocol)
     check_names("engine", (engine,), ENGINES)
     if walks < 1 or steps < 1:
         raise IonianError(f"walks ({walks}) and steps ({steps}) must be at least 1")

@@ -6,8 +6,8 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, TypeAlias
 
 from model_check.behaviour.evaluation import successors
+from model_check.behaviour.scope_limits import searchable
 from spec.language import IonianError, Protocol, State
-from spec.language.protocol import refresh
 
 if TYPE_CHECKING:
     import networkx as nx
@@ -15,13 +15,13 @@ if TYPE_CHECKING:
     Graph: TypeAlias = nx.MultiDiGraph[int]
 
 
-def state_graph(protocol: Protocol, limit: int = 200_000, progress: Callable[[int], None] | None = None) -> Graph:
+def state_graph(protocol: Protocol | type[Protocol], limit: int = 200_000, progress: Callable[[int], None] | None = None) -> Graph:
     """All reachable states, numbered in breadth-first order, and all steps between them.
 
     A node has `state`, `depth` and `initial`. An edge has `action` (its name), `step` and `label`. Raises IonianError if there are more than
     `limit` states. `progress` is called with the number of states so far.
     """
-    refresh(protocol)
+    protocol = searchable(protocol)
     import networkx as nx  # noqa: PLC0415  # slow to import, and no check needs it
 
     graph: Graph = nx.MultiDiGraph(name=repr(protocol), protocol=protocol)

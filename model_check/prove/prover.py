@@ -13,6 +13,7 @@ from dataclasses import dataclass
 
 import z3
 
+from model_check.bounded.circuit import z3_limit
 from model_check.prove.finite_models import SmallClusters, SmallStep
 from model_check.prove.obligations import IMPLICATION, INITIATION, UNTOUCHED, Encoding, Obligation, Query
 from model_check.prove.sorts import subterms
@@ -206,8 +207,8 @@ class Prover:
 
     def _solver(self, seconds: float) -> z3.Solver:
         solver = z3.Solver(ctx=z3.Context())
-        solver.set("rlimit", max(1, int(seconds * STEPS_PER_SECOND)))
-        solver.set("timeout", max(1, int(1000 * CLOCK_FACTOR * seconds)))
+        solver.set("rlimit", z3_limit(seconds * STEPS_PER_SECOND))
+        solver.set("timeout", z3_limit(1000 * CLOCK_FACTOR * seconds))
         solver.set("random_seed", self.limits.seed)
         solver.set("ctrl_c", False)
         return solver

@@ -43,7 +43,9 @@ def field(line: int, found: Mapping[str, Any], name: str, kind: type[T], where: 
 
 def number(line: int, found: Mapping[str, Any], name: str, where: str = "") -> int:
     """A field that is a number from 0 to 2⁶³ - 1."""
-    value = field(line, found, name, int, where)
+    value = found.get(name)
+    if type(value) is not int:
+        value = field(line, found, name, int, where)
     if not 0 <= value <= GREATEST:
         raise BadLine(line, where + name, f"must be from 0 to 2⁶³ - 1; got {quoted(value)}")
     return value
@@ -51,7 +53,8 @@ def number(line: int, found: Mapping[str, Any], name: str, where: str = "") -> i
 
 def one_of(line: int, found: Mapping[str, Any], name: str, choices: tuple[str, ...], where: str = "") -> str:
     """A field with one of the texts in `choices`."""
-    value = field(line, found, name, str, where)
+    value: str = found.get(name, "")
     if value not in choices:
+        field(line, found, name, str, where)
         raise BadLine(line, where + name, f"must be one of {', '.join(choices)}; got {quoted(value)}")
     return value

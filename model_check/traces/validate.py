@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import gc
 import time
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from itertools import islice, takewhile
 from pathlib import Path
@@ -38,7 +40,7 @@ def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
         (verdict, valid, at), all_invalid = etcd.check_all(events) if goes_on else (etcd.check(events), ())
         return Result(str(file.path), verdict, len(events), valid, at, 0.0, invalid_lines=all_invalid)
 
-    spans = [*short_logs.spans_of_events(real)]
+    spans = [*set(short_logs.spans_of_events(real))] if any(event.log > short_logs.LONGEST_KEPT for event in real) else []
     events = short_logs.short_events(real, Shortening(spans))
     own = _with_real_indexes(validate(events), spans, lambda short: validate(short_logs.short_events(real, short)))
     result = _witnessed(own, monitor_events(real), (event.line for event in real), goes_on)
@@ -56,7 +58,7 @@ def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
 
     # From empty disks, a valid log is no longer than its file. Such a trace is checked while it is read.
     real = [] if begins_empty(header, trace) else list(monitor.watching(trace))
-    spans = [*short_logs.spans_of_lines(real)]
+    spans = [*set(short_logs.spans_of_lines(real))]
 
     def validate(short: Shortening, goes_on: bool, most_steps: int = 0, count: int | None = None, read: Iterable[Line] = trace) -> Result:
         lines = [short_logs.short_line(line, short) for line in real] if short.left_out else real
@@ -125,6 +127,17 @@ def _witnessed(result: Result, report: MonitorReport, numbers: Iterable[int], go
 FORMATS: dict[str, Callable[[InputFile, int, bool], Result]] = {"etcd": _check_etcd, "ionian": _check_ionian}
 
 
+@contextmanager
+def _rare_collections() -> Iterator[None]:
+    """A check keeps nearly all that it makes, so the search for garbage finds little."""
+    before = gc.get_threshold()
+    gc.set_threshold(1_000_000)
+    try:
+        yield
+    finally:
+        gc.set_threshold(*before)
+
+
 def check_trace(path: Path, format_name: str | None = None, most_steps: int = 0, goes_on: bool = False) -> Result:
     """Check a trace file, or standard input if the path is `-`. Without a format name, the contents decide. Raises InputError if it cannot be read.
 
@@ -132,7 +145,7 @@ def check_trace(path: Path, format_name: str | None = None, most_steps: int = 0,
     invalid line as given and goes on, and the result has all invalid lines.
     """
     began = time.monotonic()
-    with at_its_place(path), readable(path) as file:
+    with at_its_place(path), readable(path) as file, _rare_collections():
         found = detect(file, among=(Format.TRACE, Format.ETCD)) or detect(file)
         if found is not None and found not in (Format.TRACE, Format.ETCD):
             raise InputError(f"{path} is {found.advice}")

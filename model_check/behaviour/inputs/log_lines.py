@@ -10,18 +10,19 @@ import json
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any, TypeAlias, TypeVar
 
 from model_check.behaviour.input_lines import BadLine, strict_json
 from model_check.behaviour.inputs.file import InputFile, check_text
 
 Fields: TypeAlias = dict[str, Any]
+T = TypeVar("T")
 
 NO_OBJECT = "the line is not a JSON object; write one complete object in each line"
 _BEGINNING = re.compile(r'\{\s*"|(?<==)"')
 """Of an object, or of a quoted value in `key="value"`."""
 _LENIENT = json.JSONDecoder()
-_DEEPEST, _MOST_FAILURES = 3, 20
+_DEEPEST, _MOST_FAILURES, _MOST_RECENT = 3, 20, 2048
 
 
 @dataclass(frozen=True)
@@ -42,15 +43,23 @@ class Records:
 
     def of_file(self, file: InputFile) -> Iterator[tuple[int, Fields]]:
         """The records with their line numbers. The file notes what is left out. Raises BadLine."""
-        has_any = False
+        return self.decoded(file, lambda _, record: record)
+
+    def decoded(self, file: InputFile, decode: Callable[[int, Fields], T]) -> Iterator[tuple[int, T]]:
+        """The same, decoded. Many lines of a trace repeat a recent one, and share its result."""
+        recent: dict[str, T] = {}
         for number, text in file:
-            if has_any and number == file.unended and _ends_within_object(text):
+            if text in recent:
+                yield number, recent[text]
+            elif recent and number == file.unended and _ends_within_object(text):
                 file.cut_off = number
             elif (record := self.of_line(number, text, file.skipped_fields)) is None:
                 file.skip(number)
             else:
-                has_any = True
-                yield number, record
+                if len(recent) == _MOST_RECENT:
+                    recent.clear()
+                found = recent[text] = decode(number, record)
+                yield number, found
 
     def of_line(self, number: int, text: str, skipped: dict[str, None]) -> Fields | None:
         """The record in a line; None for other output. Adds the fields around it to `skipped`."""

@@ -12,7 +12,7 @@ from typing import Any
 
 from model_check.behaviour.input_lines import BadLine, quoted
 from model_check.behaviour.inputs.file import as_file
-from model_check.traces.etcd.logged import RECORDS, has_other_fields, outer_fields, plain
+from model_check.traces.etcd.logged import RECORDS, may_have_other_fields, outer_fields, plain
 from model_check.traces.file import field, number, one_of
 
 ROLES = ("StateFollower", "StatePreCandidate", "StateCandidate", "StateLeader")
@@ -31,13 +31,14 @@ ACTIONS = ("AddNewServer", "RemoveServer", "AddLearner")
 _NAMES = (*WITH_MESSAGE, *WITHOUT_MESSAGE)
 _WORDS = (*_NAMES, *ROLES, *ACTIONS, *(name for types in WITH_MESSAGE.values() for name in types))
 NOBODY = 0
+_USUAL = {str(node): node for node in range(256)}
 LONGEST_LOG = 1 << 24
 """In entries, without those that `short_logs.py` leaves out."""
 MOST_NODES = 128
 """The check stores the progress of each node for each possible leader, so memory grows with the square."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True, unsafe_hash=True)  # never changed; a frozen class takes much longer to make
 class WireMessage:
     """A message as a line shows it. `entries` is the number of entries, or the last index of a snapshot."""
 
@@ -54,7 +55,7 @@ class WireMessage:
     hint: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True, unsafe_hash=True)  # never changed; a frozen class takes much longer to make
 class Event:
     """A trace line: an event at a node, and the node's state at that time.
 
@@ -110,7 +111,7 @@ def read_etcd_events(lines: Iterable[tuple[int, str]]) -> list[Event]:
 def decode(line: int, found: dict[str, Any], skipped: dict[str, None]) -> tuple[Event, dict[str, Any]]:
     """The event in a line's JSON object, and its fields in the library's spelling."""
     fields = field(line, outer_fields(line, found, skipped), "event", dict)
-    if not has_other_fields(fields):
+    if not may_have_other_fields(fields):
         with suppress(BadLine):
             return _event(line, fields), fields
     fields = plain(line, "event", fields, _WORDS, skipped)
@@ -179,6 +180,9 @@ def _own_progress(line: int, prop: Mapping[str, Any]) -> tuple[int, int] | None:
 
 
 def _node(line: int, found: Mapping[str, Any], name: str, where: str, *, nobody: bool = False) -> int:
+    value = found.get(name)
+    if type(value) is str and value in _USUAL and (nobody or value != "0"):
+        return _USUAL[value]
     return _identity(line, field(line, found, name, str, where), where + name, nobody=nobody)
 
 
@@ -186,7 +190,9 @@ def _nodes(line: int, found: object, where: str) -> tuple[int, ...]:
     found = [] if found is None else found  # a nil slice of Go
     if not isinstance(found, list):
         raise BadLine(line, where, "must be a list of nodes")
-    nodes = tuple(_identity(line, s, where) for s in found)
+    if not found:
+        return ()
+    nodes = tuple([(type(s) is str and _USUAL.get(s)) or _identity(line, s, where) for s in found])
     if list(nodes) != sorted(set(nodes)):
         raise BadLine(line, where, "must name each node once, in ascending order")
     return nodes

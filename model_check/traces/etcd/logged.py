@@ -42,13 +42,11 @@ def outer_fields(line: int, found: Fields, skipped: dict[str, None]) -> Fields:
     return outer
 
 
-def has_other_fields(event: Fields) -> bool:
-    """Whether an event, or an object in it, has a field that the library does not write."""
-    waiting = [("event", event)]
-    for name, part in waiting:
-        if not part.keys() <= _PARTS[name]:
+def may_have_other_fields(event: Fields) -> bool:
+    """Whether an event, or an object in it, may have a field that the library does not write."""
+    for name, part in (("event", event), *((name, event.get(name)) for name in ("state", "msg", "prop"))):
+        if type(part) is dict and (not _PARTS[name].issuperset(part) or "cc" in part):
             return True
-        waiting += [(key, value) for key, value in part.items() if type(value) is dict and key in _PARTS]
     return False
 
 

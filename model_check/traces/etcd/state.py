@@ -14,7 +14,7 @@ from model_check.traces.etcd.initial_state import initial_state
 from model_check.traces.etcd.lines import Event, WireMessage
 from model_check.traces.etcd.reasons import field_mismatch, message_mismatch, step_mismatch
 from model_check.traces.verdict import TraceMismatch
-from spec.etcd_raft.records import Change, Config, Message, Node, Role, Slot
+from spec.etcd_raft.records import Change, Message, Node, Role, Slot
 from spec.language import SpecError
 
 ROLES = {Role.FOLLOWER: "StateFollower", Role.PRE_CANDIDATE: "StatePreCandidate", Role.CANDIDATE: "StateCandidate", Role.LEADER: "StateLeader"}
@@ -150,18 +150,13 @@ class Replay:
     def shows(self, event: Event, n: Node, action: str, **instead: Any) -> None:
         """Compare a line with the present state. `instead` replaces expected values."""
         run, ids = self.run, self.cluster.ids
-        config: Config = run.peek("config", n)
-        vote = run.peek("vote", n)
-        expected = {
-            "state.term": int(run.peek("term", n)),
-            "state.vote": 0 if vote is None else ids[vote],
-            "state.commit": int(run.peek("commit", n)),
-            "role": ROLES[run.peek("role", n)],
-            "log": len(run.peek("log", n)),
-            "conf": (self.cluster.shown(config.incoming), self.cluster.shown(config.outgoing)),
-        }
-        expected.update(instead)
+        term, vote, commit, role, log, config = run.peek_each(("term", "vote", "commit", "role", "log", "config"), n)
+        conf = self.cluster.shown(config.incoming), self.cluster.shown(config.outgoing)
+        by_spec = (int(term), 0 if vote is None else ids[vote], int(commit), ROLES[role], len(log.entries), conf)
         found = (event.term, event.vote, event.commit, event.role, event.log, event.conf)
+        if by_spec == found and not instead:
+            return
+        expected = dict(zip(("state.term", "state.vote", "state.commit", "role", "log", "conf"), by_spec, strict=True)) | instead
         for (name, wanted), seen in zip(expected.items(), found, strict=True):
             if wanted != seen:
                 raise field_mismatch(event, action, name, wanted, seen)

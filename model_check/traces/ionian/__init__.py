@@ -12,7 +12,7 @@ end of the loop's body, and where it sends.
 `write` and `written`, if the node goes on while its disk writes. A crash needs no line: it is a `start` of a node that was up.
 
 **What may be left out**: messages that are lost, PreVote, reads, leadership transfer. `next_index` and `match_index` are not shown.
-A field that the format does not know is an error, so a misspelt field is not ignored. A message must be sent before it is received.
+A logger's fields are skipped, but a misspelt field is an error (`logged.py`). A message must be sent before it is received.
 
 **Checking a line** (`steps.py`): the message that was received, then what else brings the spec's node to the state shown. Every
 field is compared. A message that is sent must be one that the spec's node has made (`checker.py`, which also checks the order of

@@ -182,6 +182,7 @@ class TraceChecker:
             Restart(self.steps, line, lost, self.unlogged[line.node]).explain()
             self._check_kept(line, lost, counted)
         self.steps.led[line.node] = {}
+        self.steps.idle[line.node].clear()
         self.steps.remember(line.node, shown)
 
     def _try_lost(self, lost: list[Line]) -> tuple[int, int]:
@@ -213,7 +214,8 @@ class TraceChecker:
     # --- Messages
 
     def _arrives(self, m: Message) -> None:
-        self._heard |= {(m.kind, m.target, m.source, 0), (m.kind, m.target, m.source, m.term)}
+        if m.kind not in REPLY_KINDS:
+            self._heard |= {(m.kind, m.target, m.source, 0), (m.kind, m.target, m.source, m.term)}
         if m not in self.steps.sent:
             if self.past.has_made(m):
                 deliver(self.steps, m)
@@ -225,11 +227,19 @@ class TraceChecker:
 
     def _send(self, line: Line, m: Message) -> None:
         """Check a sent message. The spec's node must have created it, or creates it now."""
-        steps = self.steps
-        if m.kind in APPENDS:
+        if m.kind in APPENDS and self.pending[line.node]:
             self._explain_leader(self.pending[line.node])
             self._begin(line)
-        elif m.kind in REPLY_KINDS and not self.past.has_made(m):
+        is_repeated = m in self._sent_at and m.kind != "install_snapshot" and self.steps.sent[m] is not None
+        if not is_repeated:
+            self._check_new(line, m)
+        if not self.header.writes_logged:
+            self.unlogged[m.target].append(m)
+
+    def _check_new(self, line: Line, m: Message) -> None:
+        """Check a message that is not in the spec's network for certain."""
+        steps = self.steps
+        if m.kind in REPLY_KINDS and not self.past.has_made(m):
             self._check_reply(m)
         said = steps.spoken(m)
         if m.kind == "install_snapshot":
@@ -242,8 +252,6 @@ class TraceChecker:
             self._check_made(line, m, said)
         steps.sent[m] = said
         self._sent_at.setdefault(m, line.number)
-        if not self.header.writes_logged:
-            self.unlogged[m.target].append(m)
 
     def _append_entries(self, m: Message, said: AppendEntries) -> None:
         """Check an AppendEntries: the leader can create it now, or could do so earlier in its term."""

@@ -32,7 +32,7 @@ NO_HEADER = f"""the first line must be a header. Copy this one, and put in the n
   {{"format": "{NAME}", "version": {VERSION}, "nodes": ["a", "b", "c"]}}"""
 NOTE = "note"
 """A field for the user's own data."""
-HEADER_FIELDS = ("format", "version", "nodes", "voters", "commit_quorum", "own_vote", "appends", "writes", NOTE)
+HEADER_FIELDS = frozenset(("format", "version", "nodes", "voters", "commit_quorum", "own_vote", "appends", "writes", NOTE))
 
 NodeName: TypeAlias = str | int
 
@@ -178,7 +178,8 @@ class Decoder:
             if end != node:
                 raise BadLine(line, f"message.{which}", f"must be the node of this line, {quoted(self.header.nodes[node])}")
         entries = _entries(line, found, "entries", "") if "entries" in found else ()
-        self._check_voters(line, entries, "")
+        if entries:
+            self._check_voters(line, entries, "")
         if entries and event == "start" and self.header.writes_logged:
             why = 'is not allowed in a `start` when the header says "writes": "logged"; list new entries in the line that appends them'
             raise BadLine(line, "entries", why)
@@ -211,7 +212,7 @@ class Decoder:
     def message(self, line: int, found: Mapping[str, Any]) -> Message:
         """Decode a message."""
         where = "message."
-        kind = one_of(line, found, "kind", tuple(MESSAGES), where)
+        kind = one_of(line, found, "kind", _KINDS, where)
         _known(line, found, MESSAGE_FIELDS[kind], where)
         source, target = self.node(line, found, "from", where), self.node(line, found, "to", where)
         if source == target:
@@ -248,8 +249,8 @@ def _is_name(found: object) -> bool:
     return type(found) is int and 0 <= found < 1 << 64
 
 
-def _known(line: int, found: Mapping[str, Any], fields: Collection[str], where: str = "") -> None:
-    if found.keys() - fields:
+def _known(line: int, found: Mapping[str, Any], fields: frozenset[str], where: str = "") -> None:
+    if not fields.issuperset(found):
         name = next(name for name in found if name not in fields)
         nearest = did_you_mean(name, fields)
         raise BadLine(line, f"unknown field {quoted(where + name)}{nearest or f'; put your own data into `{NOTE}`'}")
@@ -295,6 +296,7 @@ MESSAGES: Final[dict[str, dict[str, _Read]]] = {
 }
 """The kinds of messages. For each kind: its fields besides `from`, `to` and `term`, with their decoders."""
 
+_KINDS: Final = tuple(MESSAGES)
 MESSAGE_FIELDS: Final = {kind: frozenset(("kind", "from", "to", "term", *fields)) for kind, fields in MESSAGES.items()}
 FIELDS: Final = {
     event: frozenset(("event", "node", NOTE))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from operator import itemgetter
 from typing import Any
 
 from model_check.behaviour.input_lines import BadLine
@@ -16,7 +17,6 @@ from model_check.traces.ionian.lines import EVENTS, MESSAGES, ROLES, STATE_FIELD
 
 _OF_EVENTS = frozenset[str]().union(*lines.FIELDS.values())
 _OF_MESSAGES = frozenset[str]().union(*lines.MESSAGE_FIELDS.values())
-_OF_HEADER = frozenset(lines.HEADER_FIELDS)
 _OPTIONS = ("logged", "at once", "later", "partial", "whole", lines.NAME)
 _MOST_CONTEXT = 4
 """A logger may add so many fields of a node's state to any line."""
@@ -66,31 +66,37 @@ class LoggedTrace:
             self.header, self.header_fields = continues.header, continues.header_fields
             self._origin = str(continues.file.path)
         self._decoder = Decoder(self.header)
+        self._is_plain = True
         self._names = {as_integer(name): name for name in self.header.nodes}
 
     def __iter__(self) -> Iterator[Line]:
-        return (line for line, _ in self.with_fields())
+        return map(itemgetter(0), self.with_fields())
 
     def with_fields(self) -> Iterator[tuple[Line, Fields]]:
         """Each event, with its fields in the plain form. Raises BadLine."""
-        position, is_plain = 0, True
-        for number, found in RECORDS.of_file(self.file):
-            if "event" not in found and _is_header(found):
-                if lines.decode_header(number, self._plain_header(number, found)) != self.header:
-                    raise BadLine(number, f"the header must be the same as in {self._origin}")
-                continue
-            position += 1
-            if is_plain:
-                try:
-                    yield self._decoder.event(number, position, found), found
-                    continue
-                except BadLine:
-                    is_plain = False
-            plain = self.plain_event(number, found)
-            yield self._decoder.event(number, position, plain), plain
+        position = 0
+        for number, decoded in RECORDS.decoded(self.file, self._decode):
+            if decoded is not None:
+                position += 1
+                line, fields = decoded
+                yield Line._make((number, position, *line[2:])), fields
+
+    def _decode(self, number: int, found: Fields) -> tuple[Line, Fields] | None:
+        """An event without its position; None for a header."""
+        if "event" not in found and _is_header(found):
+            if lines.decode_header(number, self._plain_header(number, found)) != self.header:
+                raise BadLine(number, f"the header must be the same as in {self._origin}")
+            return None
+        if self._is_plain:
+            try:
+                return self._decoder.event(number, 0, found), found
+            except BadLine:
+                self._is_plain = False
+        plain = self.plain_event(number, found)
+        return self._decoder.event(number, 0, plain), plain
 
     def _plain_header(self, number: int, found: Fields) -> Fields:
-        known = known_fields(number, found, _OF_HEADER, self.file.skipped_fields, harmless=_OF_EVENTS)
+        known = known_fields(number, found, lines.HEADER_FIELDS, self.file.skipped_fields, harmless=_OF_EVENTS)
         return {name: as_integer(as_word(value, _OPTIONS)) for name, value in known.items()}
 
     def plain_event(self, number: int, found: Fields) -> Fields:

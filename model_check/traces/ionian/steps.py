@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import replace
 from typing import Any
 
@@ -61,6 +61,8 @@ class Steps:
         """The state in each node's last line. Its commit index may be lower than in the spec: a node may commit later than it could."""
         self.led: list[dict[int, Leadership]] = [{} for _ in header.nodes]
         """For each node, what it had in the terms that it has led since its last start."""
+        self.idle: list[set[Message]] = [set() for _ in header.nodes]
+        """The messages that each node has handled in its present state. To handle one again adds nothing."""
         self.members = Members(header)
         self._acting = self.nodes[0]
         """The node whose step is taken. With `commit_quorum`, its role says what a quorum is."""
@@ -173,7 +175,8 @@ class Steps:
 
     def state_of(self, n: Node) -> Shown:
         """A node's state in the spec, as a line would show it."""
-        term, vote, role, log, commit, snapshot = (self.run.peek(name, n) for name in _STATE)
+        term, vote, role, log, commit, snapshot = self.run.peek_each(_STATE, n)
+        log = log.entries
         return Shown(term, None if vote is None else vote.number, ROLES[role], len(log), log[-1].term if log else 0, commit, snapshot)
 
     def last_state(self, node: int) -> Shown:
@@ -247,14 +250,23 @@ class Steps:
         yield
         self.run.back(mark)
         self.last_shown = last_shown
+        for messages in self.idle:
+            messages.clear()
 
     def explain(self, line: Line) -> None:
         """Take the steps of a `receive` or `step` line. Raises TraceMismatch if no steps lead to the state shown."""
+        changes_nothing = line.state == self.last_shown[line.node] and not line.entries
+        if changes_nothing and line.message in self.idle[line.node]:
+            return
         self._take_steps(line)
+        if changes_nothing and line.message is not None and line.message.kind != "install_snapshot":
+            self.idle[line.node].add(line.message)
         self.remember(line.node, line.shown)
 
     def remember(self, node: int, shown: Shown) -> None:
         """Note what later lines are compared with, besides the spec's state."""
+        if shown != self.last_shown[node]:
+            self.idle[node].clear()
         self.last_shown[node] = shown
         if shown.role == "leader":
             self.led[node][shown.term] = self.holdings(self.nodes[node])
@@ -269,11 +281,14 @@ class Steps:
         if said is not None:
             mark = self.run.mark()
             for way in self._readings(line, said):
-                with self.trying(), suppress(TraceMismatch):
-                    self._lead_to(line, way)
-                    return
-                self.run.back(mark)
-        self._lead_to(line, said)
+                explains, self.explains = self.explains, False
+                try:
+                    return self._lead_to(line, way)
+                except TraceMismatch:
+                    self.run.back(mark)
+                finally:
+                    self.explains = explains
+        return self._lead_to(line, said)
 
     def _readings(self, line: Line, said: Said) -> Iterator[Said]:
         """How much of a message a node may handle: all of it, its first entries, or only its term."""
@@ -320,6 +335,8 @@ class Steps:
     def _approach(self, line: Line, action: str, said: Said) -> None:
         """Take the remaining steps to the state that a line shows."""
         run, n, shown = self.run, self.nodes[line.node], line.shown
+        if not line.entries and (now := self.state_of(n))[:-1] == shown[:-1] and shown.snapshot_index in (None, now.snapshot_index):
+            return
         mark = run.mark()
         if shown.term < run.peek("current_term", n):  # no step leads back
             raise self._state_mismatch(line, "term", action, said)
@@ -368,6 +385,8 @@ class Steps:
     def wrong_field(self, n: Node, shown: Shown, least_commit: int = 0) -> str | None:
         """The first field that differs from the spec; None if all agree. The commit index may be lower, down to `least_commit`."""
         by_spec = self.state_of(n)
+        if by_spec == shown:
+            return None
         if least_commit <= shown.commit_index <= by_spec.commit_index:
             by_spec = by_spec._replace(commit_index=shown.commit_index)
         if shown.snapshot_index is None:

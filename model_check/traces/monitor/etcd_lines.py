@@ -18,6 +18,7 @@ def monitor_events(events: Iterable[Event]) -> MonitorReport:
     monitor = Monitor()
     logs: dict[int, Prefix | None] = {}
     terms: dict[int, int] = {}
+    last_shown: dict[int, object] = {}
     begins_late = False
     for event in events:
         name = f"node {event.node}"
@@ -29,6 +30,10 @@ def monitor_events(events: Iterable[Event]) -> MonitorReport:
         log = logs[event.node] = _log_after(event, logs.get(event.node))
         log_term = None if log is None else log.term
         _read_message(monitor, event)
+        shown = event.role, event.term, event.commit, event.log, log_term
+        if last_shown.get(event.node) == shown and event.name != "BecomeLeader":
+            continue
+        last_shown[event.node] = shown
         if event.role == "StateLeader":
             monitor.leads(Claim(event.line, name, event.term, event.log, log_term))
             logs[event.node] = Prefix(event.log, event.term)

@@ -52,12 +52,16 @@ class LineMonitor:
             old_log = Prefix(before.last_log_index, before.last_log_term)
             self._read_entries(line.number, name, old_log, line.entries)
         monitor.logs.note_entry(last, last_term)
-        if state.role == "leader":
+        # A log that has only grown within one term says nothing new about earlier entries.
+        only_grew = before is not None and before.last_log_term == last_term and before.last_log_index <= last
+        old = before if only_grew else None
+        if state.role == "leader" and (old is None or (old.role, old.term) != (state.role, state.term)):
             monitor.leads(Claim(line.number, name, state.term, last, last_term))
         committed = max(state.commit_index, state.snapshot_index or 0)
         log_term = last_term if committed <= last else None
         term = self._latest_terms[line.node] = max(self._latest_terms[line.node], state.term)
-        monitor.commits(Claim(line.number, name, term, committed, log_term))
+        if old is None or committed > min(old.commit_index, old.last_log_index):
+            monitor.commits(Claim(line.number, name, term, committed, log_term))
 
     def _read_message(self, number: int, m: Message) -> None:
         if m.kind not in ("append_entries", "install_snapshot"):

@@ -135,6 +135,9 @@ class Monitor:
         """A node shows that a log was committed, in the node's term or before."""
         if claim.length == 0:
             return
+        for known in self._longest:
+            if known.log_term == claim.log_term and known.length >= claim.length and known.term <= claim.term:
+                return
         is_new = self._add_to_longest(claim)
         if self._add_to_records(claim) or is_new:
             for leader in self._leaders[bisect_right(self._leaders, claim.term, key=_term) :]:
