@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import errno
 import importlib
 import os
 import shutil
@@ -143,6 +144,9 @@ def run(arguments: Sequence[str] | None = None) -> int:
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return INCONCLUSIVE
     except Exception as error:
+        if isinstance(error, OSError) and error.errno == errno.ENOSPC:
+            os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+            return _error(f"{error.filename or 'the output'} cannot be written: the disk is full")
         # Users edit the implementations. An exception from anywhere else is a bug of Ionian.
         *_, (frame, line) = traceback.walk_tb(error.__traceback__)
         if not frame.f_globals.get("__name__", "").startswith("impl."):
@@ -152,7 +156,9 @@ def run(arguments: Sequence[str] | None = None) -> int:
 
 def _error(message: str) -> int:
     """Print an error, and return its exit status. A terminal would break a long line within a word, so it is wrapped before."""
-    lines = f"error: {message}".split("\n")
+    from ionian.report.terminal import visible  # noqa: PLC0415  # `--help` does not wait for rich
+
+    lines = f"error: {visible(message)}".split("\n")
     if sys.stderr.isatty():
         wrapper = textwrap.TextWrapper(shutil.get_terminal_size().columns, subsequent_indent="  ", break_on_hyphens=False, break_long_words=False)
         lines = [wrapper.fill(line) for line in lines]

@@ -15,5 +15,6 @@ Modules:
 - `conformance.py`, `traces.py`, `histories.py`, `latency.py`: `refine impl`, `trace validate`, `linearize`, `latency`.
 - `lanes.py`, `style.css`: how lanes look.
 - `page.py`, `recording.py`: the page of a trace, and the run of an implementation on it.
+- `terminal.py`: keeps users' escape codes from the terminal.
 - `testing.py`: `assert_holds`.
 """

@@ -14,6 +14,7 @@ from rich.table import Table
 from rich.text import Text
 
 from ionian.report.lanes import print_lanes
+from ionian.report.terminal import TextConsole
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT
 from model_check.behaviour.explain import Explanation
 from model_check.behaviour.lanes import diagram, for_ever
@@ -41,7 +42,7 @@ _MANY = 10**8
 
 def console(file: IO[str] | None = None, *, stderr: bool = False) -> Console:
     """A console that prints texts unchanged. Without a terminal, it has 80 columns."""
-    return Console(file=file, stderr=stderr, highlight=False, markup=False, emoji=False, soft_wrap=False)
+    return TextConsole(file=file, stderr=stderr, highlight=False, markup=False, emoji=False, soft_wrap=False)
 
 
 def live_progress(out: Console) -> AbstractContextManager[Callable[[Progress], None]]:

@@ -42,5 +42,6 @@ Also in this folder:
 - `fewer_actions.py`: searches with only some actions.
 - `gaps.py`: what a search never reached.
 - `distinct_values.py`: makes counterexamples easier to read.
+- `time_limit.py`: lets `--max-time` cover the preparation of a search.
 - `state_graph.py`: the states as a networkx graph.
 """

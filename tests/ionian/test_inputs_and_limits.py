@@ -117,5 +117,11 @@ def test_lanes_in_the_encoding_of_windows():
 def test_a_closed_pipe_is_no_violation():
     reader, writer = os.pipe()
     os.close(reader)
-    with open(writer, "wb") as closed:
+    with os.fdopen(writer, "wb") as closed:
         assert _replay(stdout=closed).returncode == 3
+
+
+@pytest.mark.skipif(not Path("/dev/full").exists(), reason="only Linux has a full device")
+def test_a_full_disk_is_no_internal_error():
+    with Path("/dev/full").open("wb") as full:
+        assert _replay(stdout=full).returncode == 2
