@@ -43,8 +43,8 @@ def field_pattern(names: str, values: str = "") -> str:
 _SIGNS = {
     Format.TRACE: f"{field_pattern('format', 'ionian')}|^(?=.*{field_pattern('event')}).*{field_pattern('voted_for')}",
     Format.ETCD: field_pattern("tag", "trace"),
-    Format.HISTORY: f"^.{field_pattern('fault')}|^(?=.*{field_pattern('operation')}).*{field_pattern('invoked|arguments')}",
-    Format.EDN: r":type\s+:(invoke|ok|fail|info)\b",
+    Format.HISTORY: f"^.{field_pattern('fault')}|^(?=.*{field_pattern('operation')}).*{field_pattern('client|invoked|arguments')}",
+    Format.EDN: r"^(?=.*:process\s).*:type\s+:(invoke|ok|fail|info)\b",
     Format.JEPSEN_LOG: r"(\d|:nemesis)\s+:(invoke|ok|fail|info)\s+:",
 }
 _HEAD = 1 << 16
