@@ -6,6 +6,7 @@ Modules:
 - `against_release.py`: searches beside those of an earlier release.
 - `implementation.py`: the cores in `impl/`, and linearizability.
 - `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for `implementation.py`.
+- `runtime.py`, `replicas.py`: `Replica` in three processes.
 - `throughput.py`: simulation, refinement and traces.
 - `proofs.py`, `guidance.py`, `latency.py`: proofs, guided runs, and the output in docs/simulate-a-cluster.md.
 - `paxos_states.py`: counts the states of Paxos without a search.

@@ -38,6 +38,7 @@ if TYPE_CHECKING:
     from impl.runtime.replica.blocking import BlockingReplica as BlockingReplica
     from impl.runtime.replica.replica import Replica as Replica
     from impl.runtime.replica.status import Status as Status
+    from impl.runtime.testing.simulated import assert_replicates as assert_replicates
     from ionian.report.testing import assert_holds as assert_holds
     from model_check.behaviour.trace import Trace as Trace
     from model_check.explore.check import Result as Result
@@ -76,6 +77,7 @@ _RUNTIME = {
     "BlockingReplica": "impl.runtime.replica.blocking",
     "Replica": "impl.runtime.replica.replica",
     "Status": "impl.runtime.replica.status",
+    "assert_replicates": "impl.runtime.testing.simulated",
 }
 """The names for replicas. They need no package but `impl`, and a spec's `import *` leaves them out."""
 

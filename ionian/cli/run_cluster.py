@@ -17,6 +17,7 @@ from rich.text import Text
 from conformance.judging.describe import capitalized, describe_fault, name_nodes
 from conformance.judging.views import describe_node
 from impl.raft import TraceLines
+from impl.runtime.testing import real_run
 from impl.simulation.cluster import PROTOCOLS, Cluster
 from impl.simulation.faults import Fault
 from impl.simulation.history import Operation as ClientOperation
@@ -26,6 +27,7 @@ from impl.simulation.nemesis import KINDS, draw_changes, draw_cluster, draw_faul
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import READS, Workload
 from ionian.cli.files import output_option, write_json
+from ionian.cli.run_real import run_real
 from ionian.report.check import console, put, verdict_line
 from ionian.report.histories import print_result
 from model_check.behaviour.explain import shown_place
@@ -105,10 +107,11 @@ class Run:
 
 def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str, ...]:
     """Callback of `--faults`."""
-    names = {"all": _KINDS, "none": ()}.get(value, tuple(value.split(",")))
+    kinds = real_run.KINDS if ctx.params.get("real") is True else _KINDS
+    names = {"all": kinds, "none": ()}.get(value, tuple(value.split(",")))
     for name in names:
-        if name not in _KINDS:
-            raise click.BadParameter(f"unknown kind of fault `{name}`; write all, none, or some of {', '.join(_KINDS)}", ctx, param)
+        if name not in kinds:
+            raise click.BadParameter(f"unknown kind of fault `{name}`; write all, none, or some of {', '.join(kinds)}", ctx, param)
     return names
 
 
@@ -125,6 +128,8 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
 )
 @click.option("--model", type=click.Choice(list(MODELS)), default="register", show_default=True, help="What clients use: a register or a key-value store.")
 @click.option("--clients", type=click.IntRange(1, 10_000), default=5, show_default=True, metavar="N", help="Number of clients.")
+@click.option("--real", is_flag=True, is_eager=True, help=f"Run real processes on loopback, in real time (raft only). Its faults: {', '.join(real_run.KINDS)}.")
+@click.option("--kills", type=click.IntRange(min=1), metavar="N", help="With --real: go on until each run has killed this many processes.")
 @click.option("--full", is_flag=True, help="For a run that fails, also show the cluster's settings and all faults.")
 @output_option("--history", "history_file", help_text="Write the history of the last run, for `ionian linearize`.")
 @output_option("--trace", "trace_file", help_text="Write what the nodes of the last run did, for `ionian trace validate` (raft only).")
@@ -142,10 +147,18 @@ def run_cluster(
     \b
     ionian run raft --runs 100                    stops at the first failure
     ionian run raft --seed 7 --trace run.ndjson   writes what the nodes did
+    ionian run raft --real                        kills real processes
 
     Exit status: 0 all histories are linearizable; 1 one is not, a node failed, or clients were not served; 2 usage error;
     3 interrupted, or no client got a response.
     """  # noqa: D301  # \b is for click
+    kills = asked.pop("kills", None) or 0
+    if asked.pop("real", False):
+        plan = real_run.Plan(seed, asked["nodes"], asked["seconds"], kills, asked["faults"], model, asked["clients"])
+        _check_real_options(protocol, plan, {"--leases": asked["leases"], "--drift": asked["drift"] is not None, "--full": full})
+        return run_real(plan, runs, history_file, trace_file, json_file)
+    if kills:
+        raise click.UsageError("--kills counts real processes; add --real", click.get_current_context())
     if protocol == "paxos" and model != "register":
         raise click.UsageError(f"--model {model}: paxos decides a single value; leave --model out", click.get_current_context())
     if trace_file is not None and protocol != "raft":
@@ -168,6 +181,18 @@ def run_cluster(
     write_json(json_file, [run.to_json() for run in done])
     _print(console(), done, full, _next_command(done, history_file, trace_file))
     return done[-1].status
+
+
+def _check_real_options(protocol: str, plan: real_run.Plan, simulated: dict[str, bool]) -> None:
+    context = click.get_current_context()
+    if protocol != "raft":
+        raise click.UsageError(f"--real: {protocol} has no runtime; only raft does", context)
+    for option in filter(simulated.get, simulated):
+        raise click.UsageError(f"{option} is for simulated runs; leave it or --real out", context)
+    if plan.nodes >= real_run.MOST_NODES:
+        raise click.UsageError(f"--nodes: --real runs at most {real_run.MOST_NODES - 1}", context)
+    if plan.kills and not {"crash", "outage"} & set(plan.faults):
+        raise click.UsageError("--kills needs crash or outage among --faults", context)
 
 
 def _check_raft_options(protocol: str, faults: tuple[str, ...], leases: bool | None, drift: int | None) -> None:

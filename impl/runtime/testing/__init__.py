@@ -1,4 +1,8 @@
 """Tests that users can run. A replica needs none of this.
 
+- `simulated.py`: `assert_replicates` runs a user's object in the simulator.
+  `comparing.py` says what is compared, and `other_process.py` repeats a run with other hashes.
+- `real_run.py`: the clients and the faults of `ionian run raft --real`.
+  `processes.py` starts and connects its nodes, and `member.py` is the program of each.
 - `ports.py`: free addresses on loopback.
 """

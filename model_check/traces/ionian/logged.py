@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from operator import itemgetter
 from typing import Any
 
@@ -69,6 +70,22 @@ class LoggedTrace:
         self._is_plain = True
         self._names = {as_integer(name): name for name in self.header.nodes}
 
+    def add_nodes_of(self, file: InputFile) -> None:
+        """Widen the header for the files that continue this one. A node cannot know who joins later."""
+        number, found = next(RECORDS.of_file(file), (1, {}))
+        if "event" in found or not _is_header(found):
+            return
+        other = lines.decode_header(number, self._plain_header(number, found))
+        if other.voters and other.voters == self.header.voters:
+            nodes = list(dict.fromkeys(self.header.nodes + other.nodes))
+            self.header_fields = self.header_fields | {"nodes": nodes}
+            self.header = lines.decode_header(number, self.header_fields)
+
+    def _covers(self, other: Header) -> bool:
+        if other.voters and set(other.nodes) <= set(self.header.nodes):
+            other = replace(other, nodes=self.header.nodes)
+        return other == self.header
+
     def __iter__(self) -> Iterator[Line]:
         return map(itemgetter(0), self.with_fields())
 
@@ -84,7 +101,7 @@ class LoggedTrace:
     def _decode(self, number: int, found: Fields) -> tuple[Line, Fields] | None:
         """An event without its position; None for a header."""
         if "event" not in found and _is_header(found):
-            if lines.decode_header(number, self._plain_header(number, found)) != self.header:
+            if not self._covers(lines.decode_header(number, self._plain_header(number, found))):
                 raise BadLine(number, f"the header must be the same as in {self._origin}")
             return None
         if self._is_plain:

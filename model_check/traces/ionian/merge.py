@@ -75,6 +75,9 @@ def merge(paths: Sequence[Path], was_read: Callable[[InputFile], object] = lambd
                 files.append(stack.enter_context(readable(path)))
         with at_its_place(paths[0]):
             first = LoggedTrace(files[0])
+        for file in files[1:]:
+            with at_its_place(file.path):
+                first.add_nodes_of(file)
         logs, sent_later = _read(files, first)
         for file in files:
             was_read(file)

@@ -1,0 +1,200 @@
+"""`python -m benchmarks.runtime [ROW ...] [--quick | --write]`: `Replica` in three processes.
+
+The rows are rate, latency, failover, growth and snapshot; by default all.
+"""
+
+from __future__ import annotations
+
+import math
+import os
+import socket
+import sys
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from functools import partial
+from statistics import median
+
+from benchmarks import pysyncobj_peer
+from benchmarks.page import PERFORMANCE, BenchmarkError, Figures, Row, print_targets, publish, table, target
+from benchmarks.replicas import COMMAND, ELECTION_TIMEOUT, LONGEST, SPAWN, VALUE_BYTES, Cluster
+
+_PAGE = """\
+## Replicas
+
+`python -m benchmarks.runtime [rate] [latency] [failover] [growth] [snapshot]`. {machine}
+
+Three processes on loopback share the cores and one disk (`TMPDIR`), with default options; every write is synced. Commands have 16 bytes, and are
+submitted in the leader's process. PySyncObj takes part if it is installed; it writes nothing to disk. The round trip is between two processes with
+blocking sockets; the fsync follows an append, with no other writer.
+
+{rows}
+"""
+
+
+@dataclass
+class Found(Figures):
+    """The rows of the page, and of the targets."""
+
+    quick: bool = False
+    rows: list[Row] = field(default_factory=list)
+    targets: list[Row] = field(default_factory=list)
+
+    def aim(self, aim: str, figure: float, met: bool) -> None:
+        """Note a target."""
+        self.targets += target(aim, [("", f"{figure:.2f}", met)])
+
+
+def rate(found: Found) -> None:
+    """Commands a second, beside PySyncObj."""
+    seconds = 0.2 if found.quick else 5
+    for window in (64, 1024):
+        with Cluster() as cluster:
+            leader = cluster.leader()
+            used = cluster.processor_seconds()
+            began = time.perf_counter()
+            done = cluster.ask(leader, "load", window, seconds)
+            ours = done / (time.perf_counter() - began)
+            cost = (cluster.processor_seconds() - used) / done * 1e6
+        figure = f"{ours:,.0f} commands/s; {cost:.0f} µs of processor time each, on all nodes"
+        found.rows.append((f"{window:,} outstanding", figure))
+        peer = partial(_peer, found, window, seconds, ours)
+        found.attempt("PySyncObj", peer, pysyncobj_peer.missing())
+
+
+def _peer(found: Found, window: int, seconds: float, ours: float) -> None:
+    theirs = max(pysyncobj_peer.rate(window, seconds), 1)
+    figure = f"{theirs:,.0f} commands/s; ratio {ours / theirs:.1f}"
+    found.rows.append((f"PySyncObj, {window:,} outstanding", figure))
+    found.aim(f"{window} outstanding: 3 times PySyncObj", ours / theirs, ours >= 3 * theirs)
+
+
+def latency(found: Found) -> None:
+    """One command at a time, in turns with its two unavoidable parts."""
+    commands, trips, syncs = [], [], []
+    with Cluster() as cluster, _echo() as link, (cluster.root / "probe").open("ab", 0) as file:
+        leader = cluster.leader()
+        used = cluster.processor_seconds()
+        for _ in range(1 if found.quick else 10):
+            commands += cluster.ask(leader, "latencies", 200)
+            trips += _times(lambda: (link.send(COMMAND), link.recv(100)))
+            syncs += _times(lambda: (file.write(COMMAND), os.fsync(file.fileno())))
+        cost = (cluster.processor_seconds() - used) / len(commands) * 1e3
+    ours, trip, sync = (1e3 * median(times) for times in (commands, trips, syncs))
+    ratio = ours / (trip + sync)
+    parts = f"{ratio:.1f} times a round trip ({trip:.2f} ms) plus an fsync ({sync:.2f} ms)"
+    figure = f"{ours:.2f} ms: {parts}; {cost:.2f} ms of processor time on all nodes"
+    found.rows.append(("1 outstanding, median", figure))
+    found.aim("1 outstanding: at most 1.5 times (round trip + fsync)", ratio, ratio <= 1.5)
+
+
+def _times(work: Callable[[], object]) -> Iterator[float]:
+    for _ in range(200):
+        began = time.perf_counter()
+        work()
+        yield time.perf_counter() - began
+
+
+@contextmanager
+def _echo() -> Iterator[socket.socket]:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        link = socket.create_connection(server.getsockname())
+        with server.accept()[0] as theirs:
+            process = SPAWN.Process(target=_repeat, args=(theirs,), daemon=True)
+            process.start()
+    with link:
+        yield link
+    process.join()
+
+
+def _repeat(link: socket.socket) -> None:
+    while data := link.recv(100):
+        link.send(data)
+
+
+def failover(found: Found) -> None:
+    """From the leader's kill to the result of a command at another node."""
+    waits = []
+    with Cluster() as cluster:
+        for _ in range(1 if found.quick else 10):
+            leader = cluster.leader()
+            cluster.ask(leader, "load", 64, 0.1)
+            began = time.perf_counter()
+            cluster.kill(leader)
+            cluster.ask(leader % 3 + 1, "latencies", 1)
+            waits.append((time.perf_counter() - began) / ELECTION_TIMEOUT)
+            cluster.start(leader)
+    figure = f"median {median(waits):.2f} election timeouts, worst of {len(waits)}: {max(waits):.2f}"
+    found.rows.append(("writes resume after the leader's kill", figure))
+    found.aim("writes resume within 2.5 election timeouts", max(waits), max(waits) <= 2.5)
+
+
+def growth(found: Found) -> None:
+    """The most memory and disk so far. Both rise and fall with each snapshot, so it looks often."""
+    step = 10 if found.quick else 2000
+    sizes: dict[str, list[int]] = {"memory": [], "disk": []}
+    with Cluster() as cluster:
+        leader = cluster.leader()
+        for _ in range(1000):
+            cluster.ask(leader, "load", step // 2, math.inf, step)
+            sizes["memory"].append(cluster.memory())
+            sizes["disk"].append(max(map(cluster.disk, cluster.members)))
+    for name, seen in sizes.items():
+        early, late = max(seen[:100]), max(seen)
+        what = f"most {name} of a node, up to {100 * step:,} and {1000 * step:,} commands"
+        found.rows.append((what, f"{early / 1e6:.2f} MB and {late / 1e6:.2f} MB"))
+        found.aim(f"{name} grows at most 1.2 times", late / early, late <= 1.2 * early)
+
+
+def snapshot(found: Found) -> None:
+    """Two nodes write a large snapshot under load. Then the third gets it, and restores it."""
+    keys = 10_000 if found.quick else 1_000_000
+    end = time.monotonic() + LONGEST
+    with Cluster() as cluster:
+        leader = cluster.leader()
+        term = cluster.ask(leader, "status").term
+        late = leader % 3 + 1
+        cluster.kill(late)
+        cluster.ask(leader, "latencies", keys // 2000, 2000)
+        waits = cluster.ask(leader, "latencies", 3, bytes(1 << 20))  # now a snapshot is due
+        while not cluster.ask(leader, "status").snapshot_index and time.monotonic() < end:
+            waits += cluster.ask(leader, "latencies", 10)
+        began = time.perf_counter()
+        cluster.start(late)
+        cluster.ask(late, "status")
+        caught_up = time.perf_counter() - began
+        size = cluster.disk(late)
+        elections = max(cluster.ask(node, "status").term for node in cluster.members) - term
+    if size < keys * VALUE_BYTES:
+        raise BenchmarkError(f"the late node has only {size} bytes")
+    times = f"commands waited up to {max(waits):.1f} s; a node caught up in {caught_up:.1f} s"
+    what = f"a snapshot of {size / 1e6:.0f} MB, {keys:,} keys"
+    found.rows.append((what, f"{elections} elections; {times}"))
+    found.aim("a large snapshot causes no election", elections, elections == 0)
+
+
+ROWS = {row.__name__: row for row in (rate, latency, failover, growth, snapshot)}
+
+
+def _page(names: Sequence[str], quick: bool) -> tuple[str, bool]:
+    found = Found(quick=quick)
+    for name in names:
+        found.attempt(name, partial(ROWS[name], found))
+    print_targets(found.targets)
+    rows = table(["what", "figure"], found.rows)
+    return found.page(_PAGE, {"PySyncObj": pysyncobj_peer.version()}, rows=rows), found.failed
+
+
+def main(words: Sequence[str]) -> int:
+    """Measure the rows that are named."""
+    names = [word for word in words if word in ROWS]
+    if names and "--write" in words:
+        print("error: --write replaces all rows; name none", file=sys.stderr)
+        return 2
+    options = [word for word in words if word not in ROWS]
+    return publish(PERFORMANCE, partial(_page, names or list(ROWS)), options)
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

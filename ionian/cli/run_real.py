@@ -1,0 +1,163 @@
+"""`ionian run raft --real`: run processes under faults, and check their history and their trace."""
+
+from __future__ import annotations
+
+import asyncio
+import shutil
+import tempfile
+from collections import Counter
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from rich.console import Console
+from rich.text import Text
+
+from impl.runtime.testing import real_run
+from impl.runtime.testing.real_run import Outcome, Plan
+from impl.simulation.history import to_text
+from ionian.cli.files import write_json
+from ionian.report.check import console, put, verdict_line
+from ionian.report.histories import print_result
+from ionian.report.traces import print_trace_result
+from model_check import histories
+from model_check.behaviour.files import write_file
+from model_check.behaviour.itf import Json
+from model_check.behaviour.progress import live
+from model_check.behaviour.verdict import EXIT_STATUS
+from model_check.behaviour.wording import counted, number
+from model_check.traces.ionian.merge import merge
+from model_check.traces.validate import check_trace
+from model_check.traces.verdict import Result as TraceResult
+
+_HISTORY = "history.ndjson"
+_TRACE = "trace.ndjson"
+_SEARCH_SECONDS = 600
+_OUTCOMES = {"ok": "answered", "fail": "refused", "unknown": "without an answer"}
+
+
+@dataclass
+class _Run:
+    """A run, and the results of its judges. A run without any operation has none."""
+
+    seed: int
+    root: Path
+    outcome: Outcome
+    history: histories.Result | None = None
+    trace: TraceResult | None = None
+
+    @property
+    def findings(self) -> list[str]:
+        return [self.outcome.error] if self.outcome.error else self.outcome.miscounted()
+
+    @property
+    def verdict(self) -> str:
+        if self.findings:
+            return "diverges"
+        if self.history is None or self.trace is None:
+            return "undecided"
+        verdicts = (self.history.verdict, self.trace.verdict)
+        return min(verdicts, key=lambda verdict: (1, 3, 0).index(EXIT_STATUS[verdict]))
+
+    def to_json(self) -> Json:
+        return {
+            "seed": self.seed,
+            "verdict": self.verdict,
+            "findings": list(self.findings),
+            "history": self.history.verdict if self.history else None,
+            "trace": self.trace.verdict if self.trace else None,
+            "events": self.trace.valid_events if self.trace else 0,
+            "kills": self.outcome.kills,
+            "faults": dict(self.outcome.faults),
+            "operations": dict(_operations([self])),
+        }
+
+
+def run_real(
+    plan: Plan,
+    runs: int,
+    history_file: Path | None,
+    trace_file: Path | None,
+    json_file: Path | None,
+) -> int:
+    """Run until one run fails. Its files are kept, since no seed repeats it. Returns the status."""
+    done: list[_Run] = []
+    with live(console(stderr=True), Text, "starting the nodes") as progress:
+        for seed in range(plan.seed, plan.seed + runs):
+            root = Path(tempfile.mkdtemp(prefix="ionian-real-"))
+            try:
+                done.append(_run(replace(plan, seed=seed), root, progress))
+            except KeyboardInterrupt:
+                done.append(_Run(seed, root, Outcome()))
+            for name, file in ((_HISTORY, history_file), (_TRACE, trace_file)):
+                if file is not None and (root / name).exists():
+                    write_file(file, (root / name).read_text(encoding="utf-8"))
+            if EXIT_STATUS[done[-1].verdict]:
+                break
+            shutil.rmtree(root)
+    write_json(json_file, [run.to_json() for run in done])
+    status = EXIT_STATUS[done[-1].verdict]
+    if status:
+        _print_failure(console(), done)
+    else:
+        _print_success(console(), plan, done)
+    return status
+
+
+def _run(plan: Plan, root: Path, progress: Callable[[str], object]) -> _Run:
+    def show(outcome: Outcome) -> None:
+        faults = counted(outcome.faults.total(), "fault")
+        progress(f"seed {plan.seed}: {faults}, {counted(outcome.kills, 'kill')}")
+
+    run = _Run(plan.seed, root, asyncio.run(real_run.run(plan, root, show)))
+    files = [file for file in sorted(root.glob("traces/*")) if file.stat().st_size]
+    if not run.outcome.history or not files:
+        return run
+    progress(f"seed {plan.seed}: checking the history and the trace")
+    model = histories.MODELS[plan.model]
+    write_file(root / _HISTORY, to_text(run.outcome.history))
+    history = histories.read_history(root / _HISTORY, "ionian", model)
+    run.history = histories.check_history(history, model, _SEARCH_SECONDS)
+    with (root / _TRACE).open("w", encoding="utf-8") as merged:
+        merged.writelines(f"{line.rstrip()}\n" for line in merge(files))
+    run.trace = check_trace(root / _TRACE)
+    return run
+
+
+def _operations(runs: Sequence[_Run]) -> dict[str, int]:
+    outcomes = Counter[str]()
+    for run in runs:
+        outcomes.update(operation.outcome for operation in run.outcome.history)
+    return {words: outcomes[outcome] for outcome, words in _OUTCOMES.items()}
+
+
+def _print_success(out: Console, plan: Plan, done: Sequence[_Run]) -> None:
+    runs = counted(len(done), "run")
+    out.print(verdict_line("linearizable", f"{runs} of real processes: no command was lost or doubled"))
+    faults = sum((run.outcome.faults for run in done), Counter[str]())
+    kinds = ", ".join(f"{kind} {number(faults[kind])}" for kind in plan.faults) or "none"
+    kills = counted(sum(run.outcome.kills for run in done), "kill")
+    put(out, f"covered: {counted(plan.nodes, 'node')}, {kills}; afterwards, clients were served", 0)
+    put(out, f"faults: {kinds}", 0)
+    outcomes = [f"{number(found)} {words}" for words, found in _operations(done).items()]
+    put(out, f"client operations: {', '.join(outcomes)}", 0)
+    events = sum(run.trace.valid_events for run in done if run.trace)
+    put(out, f"trace: {counted(events, 'event')} match the spec", 0)
+    put(out, "not covered: power loss (a kill loses no unsynced data), other timings", 0)
+
+
+def _print_failure(out: Console, done: Sequence[_Run]) -> None:
+    run = done[-1]
+    if run.history is not None and EXIT_STATUS[run.history.verdict]:
+        print_result(out, run.history)
+    if run.trace is not None and EXIT_STATUS[run.trace.verdict]:
+        print_trace_result(out, run.trace)
+    if run.findings:
+        for finding in run.findings[:5]:
+            put(out, finding, 0, style="bold")
+        findings = counted(len(run.findings), "finding")
+        out.print(verdict_line("diverges", f"real processes: {findings} (seed {run.seed})"))
+    elif run.history is None:
+        runs = counted(len(done) - 1, "run")
+        out.print(verdict_line("undecided", f"interrupted after {runs}; no violation found in these"))
+    out.print(Text(f"The folders, logs and traces of this run are in {run.root}"), soft_wrap=True)
