@@ -7,5 +7,5 @@
 - `driver.py`: the host's events, and the order of writing, sending and applying.
 - `commands.py`, `reads.py`: the calls that wait. `changes.py`: members and leadership.
 - `compaction.py`: takes and restores snapshots. `transfers.py`: sends and receives them.
-- `recording.py`: traces.
+- `outbox.py`: the messages that leave. `recording.py`: traces.
 """

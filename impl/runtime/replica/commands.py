@@ -26,7 +26,7 @@ _PROPOSED_BYTES = 8 << 20
 """No further batch is proposed while this much has no result."""
 
 
-class _Call(Struct):
+class _Call(Struct, gc=False):
     command: bytes
     result: asyncio.Future[Any]
     deadline: float
@@ -63,10 +63,9 @@ class Commands:
         size = len(command)
         if size > MAX_COMMAND:
             raise ValueError(f"the command has {size} bytes, the limit is {MAX_COMMAND}; split it")
-        if len(self) >= self._max_pending or self._waiting_bytes > MAX_PENDING_BYTES:
-            raise Overloaded(
-                f"{len(self)} commands wait at node {self._node}; submit fewer at once"
-            )
+        pending = len(self.waiting) + self._proposed_commands
+        if pending >= self._max_pending or self._waiting_bytes > MAX_PENDING_BYTES:
+            raise Overloaded(f"{pending} commands wait at node {self._node}; submit fewer at once")
         call = _Call(command, self._loop.create_future(), monotonic() + timeout)
         self.waiting.append(call)
         self._waiting_bytes += size
@@ -84,7 +83,7 @@ class Commands:
         while self.waiting and self._has_room():
             batch = self._take()
             if not batch.calls:
-                return
+                continue
             try:
                 propose(self._entry(self._next, batch))
             except Exception:
@@ -106,12 +105,16 @@ class Commands:
     def _take(self) -> _Proposed:
         calls: list[_Call] = []
         size = 0
-        while self.waiting and size < _BATCH_BYTES and len(calls) < _BATCH_COMMANDS:
+        for _ in range(min(len(self.waiting), _BATCH_COMMANDS)):
             call = self.waiting.popleft()
-            self._waiting_bytes -= len(call.command)
-            if not call.result.done():
-                calls.append(call)
-                size += len(call.command)
+            if call.result.done():
+                self._waiting_bytes -= len(call.command)
+                continue
+            calls.append(call)
+            size += len(call.command)
+            if size >= _BATCH_BYTES:
+                break
+        self._waiting_bytes -= size
         return _Proposed(calls, size)
 
     def _entry(self, number: int, batch: _Proposed) -> bytes:

@@ -17,7 +17,7 @@ from msgspec import DecodeError
 
 from impl.host import RaftHost, events
 from impl.raft import Config, LostLog, MessageError, ProposalRefused, Role, UsageError
-from impl.raft.messages import AppendEntries, InstallSnapshot, Message, Proposal
+from impl.raft.messages import AppendEntries, Message, Proposal
 from impl.runtime.disk.log import Log
 from impl.runtime.disk.writer import Writer
 from impl.runtime.errors import REPLACE_IT, DiskError, ReplicaError, Stopped, WrongFolder
@@ -29,6 +29,7 @@ from impl.runtime.network.connection import BadPeer
 from impl.runtime.network.peers import Peers
 from impl.runtime.replica.commands import Commands
 from impl.runtime.replica.compaction import Compaction
+from impl.runtime.replica.outbox import Outbox
 from impl.runtime.replica.reads import Reads
 from impl.runtime.replica.recording import Recording
 from impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS, Settings
@@ -74,7 +75,7 @@ class Driver:
         self._compaction = Compaction(log, self.applier, tasks, settings.snapshot_bytes)
 
         ticks = (ELECTION_TICKS, HEARTBEAT_TICKS)
-        config = Config(self.id, roster.founders, *ticks, max_inflight=24, dynamic_members=True)
+        config = Config(self.id, roster.founders, *ticks, dynamic_members=True)
         tracer = None if self._recording is None else self._recording.tracer
         self.host = RaftHost(config, Random().randrange, lambda: self._compaction, tracer, disk=log)
         assert self.host.node is not None, "a new host is up"
@@ -96,6 +97,7 @@ class Driver:
         self.peers: Peers = Peers(
             dialing, self.admission, tasks, self.receive, self._transfers.receive
         )
+        self._outbox = Outbox(self.peers, self._transfers)
         self._writer = Writer(log, partial(self._work, written=True), self.stop)
 
     # --- Start and end
@@ -163,10 +165,15 @@ class Driver:
     # --- Events
 
     async def _keep_time(self) -> None:
+        tick = self.settings.election_timeout / ELECTION_TICKS
         while True:
-            # Late ticks are not made up for: after a pause, the node first reads its messages.
-            await asyncio.sleep(self.settings.election_timeout / ELECTION_TICKS)
-            self._happen(events.Tick(self.id))
+            began = self._loop.time()
+            await asyncio.sleep(tick)
+            # A busy leader still owes its heartbeat. Other late ticks are not made up for: after
+            # a pause, a node should read its messages before it suspects anyone.
+            most = HEARTBEAT_TICKS if self.node.role is Role.LEADER else 1
+            for _ in range(min(most, max(1, int((self._loop.time() - began) / tick)))):
+                self._happen(events.Tick(self.id))
             self.commands.tick(self.obstacle)
             self.reads.tick(self.obstacle)
             self.peers.want(self.node.members.nodes)
@@ -229,9 +236,11 @@ class Driver:
             self._loop.call_soon(self._work)
 
     def _work(self, written: bool = False) -> None:
-        self._is_awake = False
+        if not written:
+            self._is_awake = False
         if self.ending is not None:
             return
+        has_waited = bool(self._outbox.held)
         try:
             if written:
                 self._finish_write()
@@ -241,8 +250,12 @@ class Driver:
                 self._write()  # first alone: results must not wait for the disk of later commands
                 self.applier.run()
                 self._pass_calls()
-                self._write()
-            self.applier.run()
+            else:
+                self.applier.run()
+            if has_waited:
+                self._outbox.release()
+            elif self._outbox.held:
+                self.wake()
         except BaseException as error:  # after Ctrl-C within `apply`, the object is half changed
             self.stop(error)
             if not isinstance(error, Exception):
@@ -275,11 +288,7 @@ class Driver:
     def _send(self, messages: list[Message]) -> None:
         if self._recording is not None:
             self._recording.flush()
-        for message in messages:
-            if type(message) is InstallSnapshot:
-                self._transfers.send(message)
-            else:
-                self.peers.send(message.receiver, frames.from_message(message))
+        self._outbox.send(messages)
 
     def _pass_calls(self) -> None:
         commands = self.commands
@@ -290,6 +299,9 @@ class Driver:
         with suppress(ProposalRefused):  # the calls stay due
             reads.ask(lambda context: self.host.handle(events.Read(self.id, context)))
             commands.propose(lambda entry: self.host.handle(events.Propose(self.id, entry)))
+        self._write()
+        if self.host.writing is None:  # a lone node has confirmed its reads already
+            self.applier.run()
 
     def reaches_leader(self) -> bool:
         """Whether a call has a chance. If not, it stays here, and its outcome stays known."""
