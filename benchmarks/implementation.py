@@ -26,7 +26,7 @@ commit and apply every entry. The figures are entries per second of processor ti
 - *One by one*: the leader proposes the next entry as soon as the last one is committed.
 - *Batches*: the same, with 64 entries in each proposal.
 - *Alone*: the leader proposes the next entry when all nodes have finished the last one.
-- *Compiled*: the same source, [compiled by mypyc](use-raft.md#compile-the-raft-core).
+- *Compiled*: the same source, [compiled by mypyc](raft-core.md#compile-the-raft-core).
 
 {rates}
 

@@ -16,7 +16,7 @@ from benchmarks import compiled
 from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
-TEXT = section("use-raft.md", "Compile the Raft core")
+TEXT = section("raft-core.md", "Compile the Raft core")
 
 
 def test_the_module_says_whether_it_is_compiled() -> None:

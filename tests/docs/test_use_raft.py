@@ -1,14 +1,84 @@
-"""The examples of docs/use-raft.md run, and what they assert is true."""
+"""docs/use-raft.md, done as a reader would do it."""
 
+import dataclasses
+import os
 import re
+import shutil
+import subprocess
+import sys
+from contextlib import ExitStack
 from pathlib import Path
 
-DOCUMENT = (Path(__file__).parents[2] / "docs" / "use-raft.md").read_text(encoding="utf-8")
+import pytest
+
+import ionian
+from impl.runtime.replica.settings import Options, Settings
+from impl.runtime.testing.ports import reserve_address
+from tests.impl.runtime.test_planted import BUGS
+
+ROOT = Path(__file__).parents[2]
+PAGE = (ROOT / "docs" / "use-raft.md").read_text(encoding="utf-8")
 
 
-def test_the_examples():
-    names = {}
-    for block in re.findall(r"```python\n(.*?)```", DOCUMENT, flags=re.DOTALL):
-        exec(block, names)
-    assert names["members"].voters == (2, 3, 4)
-    assert names["host"].node.election_elapsed == 1
+def blocks(language):
+    return re.findall(rf"```{language}\n(.*?)```", PAGE, flags=re.DOTALL)
+
+
+def follow_the_terminals(python, folder, environment):
+    """Beside a package `spec` of the user's, and without the checker's libraries."""
+    (folder / "spec").mkdir()
+    for name in ("spec/__init__", "z3", "llvmlite", "numpy"):
+        (folder / f"{name}.py").write_text("raise SystemExit(f'{__name__} was imported')")
+    program = folder / "counter.py"
+    program.write_text(program.read_text().replace("folder=folder", "folder=folder, timeout=120"))  # for busy machines
+    terminals = {}
+    with ExitStack() as stack:
+        ports = [reserve_address(stack).split(":")[1] for _ in range(4)]
+        lines = iter("".join(blocks("text")).splitlines())
+        for line in lines:
+            terminal, words = line[0], line[3:].split()
+            if words[0] == "python":
+                pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+                process = subprocess.Popen([python, *words[1:], "--ports", *ports], cwd=folder, env=environment, **pipes)
+                terminals[terminal] = stack.enter_context(process)
+                stack.callback(process.kill)
+                assert "runs" in process.stdout.readline()
+            elif words[0] == "rm":
+                shutil.rmtree(folder / words[-1])
+            elif words == ["^\\"]:
+                terminals[terminal].kill()
+                terminals[terminal].wait()
+            else:
+                print(*words, file=terminals[terminal].stdin, flush=True)
+                assert terminals[terminal].stdout.readline().strip() == next(lines)
+    assert sorted(path.name for path in (folder / "data").iterdir()) == ["1", "2", "4"]
+
+
+def test_the_counter(tmp_path):
+    shutil.copy(ROOT / "examples" / "counter.py", tmp_path)
+    follow_the_terminals(sys.executable, tmp_path, os.environ | {"PYTHONPATH": str(ROOT)})
+
+
+@pytest.mark.long
+def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path):
+    environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"} | {"PIP_NO_COMPILE": "0"}
+    checkout = shutil.copytree(ROOT, tmp_path / "checkout", ignore=shutil.ignore_patterns(".*", "tests", "build"))
+    subprocess.run(blocks("sh")[0], shell=True, cwd=checkout, env=environment, check=True)
+    shutil.rmtree(checkout)
+    follow_the_terminals(tmp_path / "demo/.venv/bin/python", tmp_path / "demo", environment)
+
+
+def test_the_programs(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    names = {"__name__": "page"}
+    exec("\n".join(blocks("python")), names)
+    names["test_counter"]()
+
+
+def test_all_options_methods_and_names_are_described():
+    defaults = {field.name: field.default for field in dataclasses.fields(Settings)}
+    for option in Options.__optional_keys__:
+        assert f"| `{option}` | `{defaults[option]!r}` |".replace("'", '"') in PAGE
+    names = {name for name in (*vars(ionian.Replica), *ionian._RUNTIME) if name[0] != "_"}
+    assert names - set(re.findall(r"\w+", PAGE)) == set()
+    assert f"[{len(BUGS)} planted bugs]" in PAGE

@@ -1,0 +1,58 @@
+"""Version 1 of the folder, the backup and the frames. Never write these samples anew: add others."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from impl.raft import Entries, messages
+from impl.runtime.network import frames
+from impl.runtime.roster import Roster
+from tests.impl.runtime.clusters import with_cluster
+from tests.impl.runtime.power import fill
+
+SAMPLES = Path(__file__).with_name("version-1.json")
+COMMANDS = [None, True, -(2**70), 1.5, "é" * 40, b"\xff", (1, [2]), {(3,): {4}}, frozenset({5})]
+FRAMES = [
+    frames.Greeting(Roster("name", (1, 2), "origin", 1, 7, {1: "a"}, {2: "127.0.0.1:1"}), 2, True, False),
+    frames.Offer(term=3, last_index=4, last_term=2, data=b"x", read_round=5),
+    frames.Part(number=1, data=b"x"),
+    frames.Stored(),
+    frames.Change(seen_index=3, voters=(1,), learners=(2,)),
+    frames.HandOver(term=3, target=2),
+    frames.LogLost(),
+    messages.AppendEntries(9, 1, 2, 3, 4, Entries(4, [5], [b"x"]), 6, 7),
+    messages.AppendReply(9, 1, 2, False, 3, 4, 5, 6, 7),
+    messages.RequestVote(9, 1, 2, 3, 4, True, False),
+    messages.VoteReply(9, 1, 2, True, False),
+    messages.Proposal(9, 1, 2, [b"x"]),
+    messages.ReadRequest(9, 1, 2, b"x"),
+    messages.ReadReply(9, 1, 2, b"x", 3),
+    messages.TimeoutNow(9, 1, 2),
+]
+
+
+def samples(kind):
+    return {name: bytes.fromhex(text) for name, text in json.loads(SAMPLES.read_text())[kind].items()}
+
+
+def encoded(sent):
+    return frames.encode(frames.from_message(sent) if isinstance(sent, messages.Message) else sent)
+
+
+@pytest.mark.parametrize("sent", FRAMES, ids=lambda sent: type(sent).__name__)
+def test_a_frame_keeps_its_bytes(sent):
+    data = samples("frames")[type(sent).__name__]
+    assert encoded(sent) == data
+    frame = frames.decode(data)
+    assert (frames.to_message(frame, 1, 2) or frame) == sent
+
+
+@with_cluster
+async def test_a_folder_and_a_backup_open(cluster):
+    fill(cluster.folder(1), samples("folder"))
+    backup = fill(cluster.folder("backups"), samples("backups")) / "backup"
+    replica = await cluster.start(1, members={1: cluster.addresses[1]})
+    await cluster.start(2, members=None, from_backup=backup)
+    assert await cluster.agreed() == 2 * COMMANDS
+    assert 0 < replica.status().snapshot_index < replica.status().last_index - len(COMMANDS)
