@@ -149,7 +149,7 @@ def test_a_long_command_in_a_small_scope(ionian, command: str) -> None:
 
 
 def test_the_python_shown_runs() -> None:
-    (program,) = [text for language, text in BLOCKS if language == "python"]
+    (program,) = [text for language, text in BLOCKS if language == "python" and "Replica" not in text]  # that one: test_use_raft.py
     names: dict[str, object] = {}
     exec(compile(program, "README.md", "exec"), names)
     test = names["test_paxos"]

@@ -68,6 +68,19 @@ def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path):
     follow_the_terminals(tmp_path / "demo/.venv/bin/python", tmp_path / "demo", environment)
 
 
+def test_the_counter_of_the_readme(tmp_path):
+    (program,) = re.findall(r"```python\n(import asyncio.*?)```", (ROOT / "README.md").read_text(encoding="utf-8"), flags=re.DOTALL)
+    options = {"cwd": tmp_path, "env": os.environ | {"PYTHONPATH": str(ROOT)}, "stdout": subprocess.PIPE}
+    with ExitStack() as stack:
+        program = re.sub(r"127.0.0.1:\d+", lambda _: reserve_address(stack), program)
+        nodes = [stack.enter_context(subprocess.Popen([sys.executable, "-uc", program, n], **options)) for n in "123"]
+        for node in nodes:
+            stack.callback(node.kill)
+        seen = max(int(node.stdout.readline()) for node in nodes)
+        nodes[0].kill()
+        assert any(int(line) > seen + 3 for line in nodes[1].stdout)
+
+
 def test_the_programs(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     names = {"__name__": "page"}
