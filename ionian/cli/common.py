@@ -17,6 +17,7 @@ from ionian.cli.files import result_options, together, write_counterexample, wri
 from ionian.cli.long_search import former_defaults
 from ionian.report.check import console, print_next
 from model_check.behaviour import itf
+from model_check.behaviour.edge import blaming_set_order
 from model_check.behaviour.inputs.file import read_text
 from model_check.behaviour.interrupts import report
 from model_check.behaviour.specs import find_protocol
@@ -112,7 +113,8 @@ class SpecCommand(click.Command):
         names = {str(p.name) for p in ctx.meta["scope_options"]}
         sizes = {n.removeprefix("scope_"): ctx.params.pop(n) for n in names}
         ctx.params["protocol"] = build(ctx.params.pop("spec"), sizes, ctx.params.pop("without"), ctx.params.pop("quorum_texts"))
-        return super().invoke(ctx)
+        with blaming_set_order(ctx.params["protocol"]):
+            return super().invoke(ctx)
 
 
 def scope_options(protocol: type[Protocol]) -> list[click.Option]:

@@ -8,15 +8,19 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Iterable, Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from itertools import chain
 
 from spec.language import Map, Protocol, ScopeError, State, Step, ir
-from spec.language.errors import LeavesScope
+from spec.language.errors import InternalError, LeavesScope
 from spec.language.types import SeqType, SortType, sorts_of
 from spec.language.values import Undefined
 
+SET_ORDER = (
+    "this sum may leave the scope, so the step depends on the order of a set; "
+    "write `int(x) + 1` in place of `x + 1`"
+)
 _GROWTH = (1, 4, 32)
 """The numbers of further elements that are tried, until a step stays within the scope."""
 _MOST_GROWTH = 128
@@ -153,3 +157,28 @@ def depends_on_names(*actions: ir.Action) -> ir.Place | None:
         if sums := ir.leaving_scope(node):
             return sums[0].place
     return None
+
+
+@contextmanager
+def blaming_set_order(protocol: Protocol) -> Iterator[None]:
+    """If CPython disagrees with an engine, name the sum that may be the reason.
+
+    A set that an action builds itself has Python's own order (`spec/language/set_order.py`).
+    """
+    try:
+        yield
+    except InternalError as error:
+        for action in protocol.ir.actions:
+            builds = any(isinstance(n, ir.SetExpr | ir.SetComprehension) for n in ir.walk(action))
+            if builds and (sums := _sums_over_computed_sets(action)):
+                raise sums[0].place.error(SET_ORDER) from error
+        raise
+
+
+def _sums_over_computed_sets(action: ir.Action) -> list[ir.Expr]:
+    for node in ir.walk(action):
+        if isinstance(node, ir.Quantifier) and (sums := ir.leaving_scope(node)):
+            sets = [b.domain.set for b in node.binders if isinstance(b.domain, ir.SetDomain)]
+            if not all(isinstance(each, ir.Read) for each in sets):
+                return sums
+    return []

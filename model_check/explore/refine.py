@@ -106,7 +106,7 @@ def refine(
 
 def _refine_by(protocol: Protocol, mapping: ir.Refinement, options: Options, on: str | None) -> RefinementResult:
     """Check one of the mappings to an abstract protocol."""
-    result = RefinementResult(**vars(search(protocol, options, on)), abstract=mapping.target.ir.name, mapping=mapping.name)
+    result = RefinementResult(**vars(search(protocol, options, on)), abstract=mapping.target.__name__, mapping=mapping.name)
     judge = RefinementMapping(protocol, mapping.name)
     trace = next((Trace(result.origin, s) for s in protocol.initial_states() if not judge.allows_initially(s)), result.trace)
     if trace is not None:

@@ -5,6 +5,7 @@ import pytest
 from ionian import Scope, ScopeError
 from spec.paxos import Paxos
 from spec.quorums import explicit
+from tests.model_check.traces.falsified_traces import write_lines
 
 SUM = "any(self.term[p] + 1 == self.term[n] for p in Node)"
 
@@ -69,3 +70,21 @@ def test_a_quorum_system_needs_a_sort():
 def test_weights_must_allow_a_quorum(ionian):
     status, text = ionian("check paxos --acceptors 3 --quorums weighted:0,0,0")
     assert (status, "give some member a weight" in text) == (2, True)
+
+
+@pytest.mark.parametrize("command", ["check", "bmc --depth 2"])
+def test_the_order_of_a_built_set_is_no_internal_error(command, ionian, changed):
+    path = changed("edge_symmetry.py", {SUM: "any(t + 1 == 2 for t in {Term(1), Term(8)})"})
+    status, text = ionian(f"{command} {path} --terms 9")
+    assert (status, "write `int(x) + 1`" in text) == (2, True)
+
+
+@pytest.mark.parametrize("order", ["abc", "cba"])
+@pytest.mark.parametrize(("committed", "status"), [(1, 0), (3, 1)])
+def test_a_leader_has_the_older_entries_committed_in_its_term(order, committed, status, ionian, tmp_path):
+    follower = {"event": "start", "term": 2, "voted_for": "a", "role": "follower"}
+    follower |= {"last_log_index": 1, "last_log_term": 1, "commit_index": 1}
+    own = {"a": {"role": "leader"}, "b": {"last_log_index": 3, "commit_index": committed}, "c": {}}
+    header = {"format": "ionian", "version": 1, "nodes": [*own]}
+    lines = [header, *(follower | {"node": name} | own[name] for name in order)]
+    assert ionian(f"trace validate {write_lines(lines, tmp_path / 'trace.ndjson')}")[0] == status

@@ -101,6 +101,8 @@ class Monitor:
         """The commits that go further than all of earlier terms, in the order of terms."""
         self._longest: list[Claim] = []
         """The commits that no other is known to include: one, if the trace shows all entries."""
+        self._inherited: dict[int, Claim] = {}
+        """By term: the longest commit of older entries. The leader was elected with them."""
         self._open: dict[tuple[int, int], _Comparison] = {}
         self._commands: dict[int, dict[int, tuple[Hashable, int]]] = {}
         """By term and index: an entry's command, and the line that first showed it."""
@@ -135,6 +137,9 @@ class Monitor:
         """A node shows that a log was committed, in the node's term or before."""
         if claim.length == 0:
             return
+        is_older = claim.log_term is not None and claim.log_term < claim.term
+        if is_older and self._inherited.setdefault(claim.term, claim).length < claim.length:
+            self._inherited[claim.term] = claim
         for known in self._longest:
             if known.log_term == claim.log_term and known.length >= claim.length and known.term <= claim.term:
                 return
@@ -182,9 +187,19 @@ class Monitor:
                 unknown += 1
         if unknown:
             not_seen += (f"where {counted(unknown, 'pair')} of logs must agree",)
+        self._check_inherited()
         findings = sorted(self.findings.values(), key=attrgetter("line"))
         commit_index = self._records[-1].length if self._records else 0
         return MonitorReport(len(self._elected), commit_index, not_seen, tuple(findings))
+
+    def _check_inherited(self) -> None:
+        """Compare each leader with the older entries that are committed in its own term."""
+        for leader in self._leaders:
+            commit = self._inherited.get(leader.term)
+            if commit is None or self.findings:
+                continue
+            self._check_length(leader, commit)
+            self._compare(leader, commit, LEADER_IS_COMPLETE)
 
     def _add_to_longest(self, claim: Claim) -> bool:
         """Compare a commit with the earlier ones. Returns whether none of them includes it."""
