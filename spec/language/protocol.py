@@ -19,7 +19,7 @@ from spec.language.errors import NotEnabled, ScopeError, SpecError, did_you_mean
 from spec.language.ladder import Rung
 from spec.language.live.marks import Mark, generated
 from spec.language.live.reading import clear_caches, members_of, reading_of, until_read_again
-from spec.language.live.witness import compare
+from spec.language.live.witness import compare, compare_instance
 from spec.language.parser import read_protocol
 from spec.language.set_order import AscendingSet, ascending, order_matters
 from spec.language.source import class_text
@@ -44,7 +44,8 @@ def action(method: F | str, /) -> F | Callable[[F], F]:
 
     `@action("{n} times out")` gives it a caption for counterexamples (`spec/language/captions.py`).
     """
-    return Mark("action")(method) if callable(method) or hasattr(method, "__get__") else Mark("action", method)
+    is_method = callable(method) or hasattr(method, "__get__")
+    return cast(F, Mark("action")(method)) if is_method else Mark("action", method)
 
 
 def lane(method: F) -> F:
@@ -451,6 +452,8 @@ def refresh(protocol: Protocol | type[Protocol]) -> None:
     compare(cls, Protocol, reading_of(cls))
     for mapping in cls.ir.refinements:
         refresh(mapping.target)
+    if isinstance(protocol, Protocol):
+        compare_instance(protocol, reading_of(cls))
     if isinstance(protocol, Protocol) and protocol.__read__ is not reading_of(cls):
         Protocol.__init__(protocol, protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
 

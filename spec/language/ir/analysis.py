@@ -19,7 +19,7 @@ def is_variable(expr: Expr) -> bool:
 def children(node: object) -> tuple[object, ...]:
     """Direct sub-expressions, binders, domains and statements of an IR node (helpers are not entered)."""
     found: list[object] = []
-    for name in _fields(type(node)):
+    for name in _fields(type(node)):  # type: ignore[arg-type]  # classes are hashable
         value = getattr(node, name)
         for item in value if isinstance(value, tuple) else (value,):
             if isinstance(item, _PARTS):

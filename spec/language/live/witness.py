@@ -38,6 +38,13 @@ def compare(cls: type, base: type, reading: Reading) -> None:
     compare_types(reading.types, reading.ir.place)
 
 
+def compare_instance(protocol: object, reading: Reading) -> None:
+    """Raise SpecError if one object has its own method or number. States would not see it."""
+    for name in vars(protocol).keys() & {*reading.numbers, *reading.methods} - {"_names", "_maps"}:
+        found = f"`{name}` is set on one object, but the engines run the class"
+        raise reading.ir.place.error(f"{found}; set {reading.ir.name}.{name}, or write a subclass")
+
+
 class _Witness:
     def __init__(self, cls: type, base: type, reading: Reading) -> None:
         self.cls, self.base, self.reading = cls, base, reading

@@ -8,7 +8,7 @@ import textwrap
 
 import pytest
 
-from ionian import SpecError, check, simulate
+from ionian import Scope, SpecError, check, simulate
 from model_check.bounded.bmc import bmc
 from spec.language import ir, parser, source
 from spec.language.live import functions, members, reading
@@ -213,6 +213,22 @@ def test_a_change_after_the_protocol_was_made(engine, load_spec):
     assert engine(protocol).trace is None
     module.SEATS = 2
     assert engine(protocol).verdict == "violated"
+
+
+def test_a_value_of_one_object_is_not_ignored(load_spec):
+    protocol = load_spec(lock()).Lock()
+    protocol.SPARE = 1
+    with pytest.raises(SpecError, match="`SPARE` is set on one object"):
+        check(protocol)
+
+
+def test_first_is_the_least_member_and_looks_no_further(load_spec):
+    lines = """@invariant
+def least(self) -> bool:
+    limit = Count(4)
+    return first(c for c in {Count(8), Count(1)} if limit - c > 0) == 1"""
+    protocol = load_spec(lock("class Count(Ordered): pass", lines)).Lock(Scope(node=2, count=9))
+    assert check(protocol, engine="interpreter").verdict == bmc(protocol, 1).verdict == "holds"
 
 
 def test_a_replaced_builtin_is_refused(load_spec, monkeypatch):
