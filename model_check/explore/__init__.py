@@ -32,6 +32,7 @@ rule, but a shorter one may lie outside them.
 
 Also in this folder:
 
+- `result.py`: what `check` returns.
 - `audit/`: CPython repeats a sample of each search before HOLDS.
 - `ladder.py`, `thorough.py`: the scopes that a spec declares for its rules, and the check of all of them.
 - `cross_check.py`: the short search by CPython before a solver's green verdict.

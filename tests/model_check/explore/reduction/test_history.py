@@ -43,8 +43,17 @@ def test_counters_and_logs_are_ignored_for_safety_liveness_and_refinement(engine
 
 
 @pytest.mark.parametrize("engine", ENGINES)
-@pytest.mark.parametrize(("name", "floors"), [("stays_low", 4), ("arrives", 3)])
-def test_the_verdict_says_if_it_needs_the_bound_of_the_history(engine, name, floors):
+def test_a_run_that_only_the_history_ends_has_no_verdict(engine):
+    protocol = LoggedLift(Scope(floor=3, index=2))
+    result = check(protocol, engine=engine, properties=("arrives",))
+    assert (result.verdict, result.needs_history) == ("inconclusive", "arrives")
+    assert (result.ignored, result.distinct_states) == ((), len(state_graph(protocol)))
+    assert "In a longer run, arrives is violated" in result.warnings[0]
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+def test_the_verdict_says_if_it_needs_the_bound_of_the_history(engine):
+    name, floors = "stays_low", 4
     options = {"spec": LoggedLift(Scope(floor=floors, index=2)), "engine": engine, "properties": (name,)}
     result = assert_holds(**options, unreached=[name])
     assert (result.ignored, result.distinct_states) == ((), len(state_graph(options["spec"])))
