@@ -204,6 +204,7 @@ def test_the_command_line(tmp_path, capsys):
     assert result("--save", str(tmp_path / "search")) == result("--engine", "interpreter") == (False, states, True)
     cover, fewer, warned = result()
     assert (cover, fewer < states, warned) == (True, True, False)
+    assert result("--property", "deadlock")[0] is False
     for other in (["--no-eager"], ["--max-depth", "3"]):
         assert run(["check", "raft", "--cover", *other]) == 2
         assert f"--cover and {other[0]} do not go together" in capsys.readouterr().err
