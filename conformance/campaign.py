@@ -32,6 +32,8 @@ def find_implementation(name: str) -> Runs:
     return runs_of(name) if ":" in name else IMPLEMENTATIONS[name]
 
 
+SEEDS = 28
+"""The default. With so many, a correct implementation takes a minute or two."""
 SIZES = range(1, 10)
 """The numbers of nodes that a cluster can have."""
 MIX = (3, 5, 3, 1, 4, 3, 2, 5, 3, 7)
@@ -121,6 +123,7 @@ class Campaign:
         found: dict[str, object] = {
             "implementation": self.subject.name,
             "spec": self.subject.spec.__name__,
+            "proof": self.subject.proof or None,
             "verdict": self.verdict,
             "nodes": {str(nodes): runs for nodes, runs in sorted(self.sizes.items())},
             "runs": self.runs,

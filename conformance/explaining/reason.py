@@ -26,6 +26,10 @@ SENTENCES: Final[Mapping[str, str]] = {
     "commit needs a majority": "{n} committed entry {i} before a majority was known to hold it",
     "commit only entries of the current term": "{n} committed entry {i} of an earlier term by counting its copies (Figure 8 of the Raft paper)",
     "leader counts what it has written": "{n} counted its own copy of an entry for a commit before it had written the entry",
+    "one change at a time": "{n} appended a configuration before the last one was committed",
+    "end the joint configuration first": "{n} began a change within a joint configuration",
+    "a simple change concerns one voter": "{n} changed several voters without a joint configuration",
+    "commit before a change": "{n} changed a voter before it had committed an entry of its term",
     "any(t <= self.current_term[p] for p in Node)": "{n} adopted term {t}, but no election of that term has started",
     # Paxos
     "self.below(self.max_bal[a], m.ballot)": "{a} promised ballot {m.ballot}, but had already promised that ballot or a higher one",
@@ -45,6 +49,7 @@ _ABOUT: Final[Mapping[str, tuple[str, ...]]] = {
     "handle_append_entries": ("log", "append_replies", "commit_index"),
     "handle_append_reply": ("match_index", "next_index", "commit_index"),
     "advance_commit": ("commit_index",),
+    "change_members": ("log",),
     "lose_unwritten": ("log",),
     "phase_1b": ("promises", "max_bal"),
     "phase_2a": ("accepts",),

@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress
+from itertools import chain
 from random import Random
 from typing import Any, NamedTuple, TypeAlias
 
@@ -131,7 +132,7 @@ class Repetition:
                 return "deliver", n, receiver, name, random.random() < 0.2
         if c.role(n) not in ("", "leader") and random.random() < 0.7:
             return "expire", n
-        return random.choice(["resend", *(name for name in c.weights if hasattr(c, name))]), n
+        return random.choice(["resend", *(name for name in {**c.weights, **c.optional_events()} if hasattr(c, name))]), n
 
     def _begin(self, step: Step) -> None:
         """Note a step that is about to happen."""
@@ -139,7 +140,7 @@ class Repetition:
         self.steps.append(step)
         name, n, *rest = step.move
         n = rest[0] if name in ("deliver", "redeliver") else n
-        if name not in (*WRITES, "lose") and n in self._causes:
+        if name not in (*WRITES, "lose", "pause") and n in self._causes:
             del self._causes[n]
             self._causes[n] = step.number
 
@@ -190,7 +191,14 @@ def renamed(steps: list[Step], names: dict[int, int | None]) -> list[Step]:
     for number, (name, *arguments) in steps:
         if name == "recover":
             arguments = [world.renamed(names) for world in arguments]
-        elif name != "limit":
+        elif name == "change_members":
+            n, voters, *learners = arguments
+            if names[n] is None:
+                continue
+            voters = {names[voter] or 0 for voter in voters} - {0}
+            others = {names[learner] or 0 for learner in chain(*learners)} - {0} - voters
+            arguments = [names[n], tuple(sorted(voters)), tuple(sorted(others))]
+        elif name not in ("limit", "pause"):
             count = 2 if name in _BETWEEN else 1
             arguments[:count] = nodes = [names[n] for n in arguments[:count]]
             if None in nodes or (name == "report" and nodes[0] == nodes[1]):

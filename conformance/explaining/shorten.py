@@ -57,7 +57,7 @@ class _TooLong(Exception):
 def shorten(failure: Failure, runs: Runs) -> Failure:
     """Find a shorter run with a failure of the same kind. Ctrl-C ends the search with the shortest run so far."""
     kind = type(failure.error)
-    if type(failure.play.replay()[0]) is not kind:
+    if not failure.play.moves or type(failure.play.replay()[0]) is not kind:
         return failure  # a duty holds only for the whole run in which it is demanded
     # A hurried search may end with a false alarm, or with a cluster that is slow, not stuck. Then a second one makes the whole check each time.
     for hurry in (hurried() if kind is Stuck else brief_searches(), nullcontext()):

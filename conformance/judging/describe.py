@@ -9,7 +9,7 @@ from typing import Any
 
 from impl.host import events
 from impl.paxos import Ballot
-from impl.raft import Entries, Snapshot
+from impl.raft import Entries, Members, Snapshot
 from impl.simulation import faults
 from impl.simulation.latency import SECOND
 from model_check.behaviour.wording import abridged, listed
@@ -37,6 +37,8 @@ def describe_event(event: events.Event, *, short: bool = False) -> str:
             return f"{node} receives the read {context!r} from a client"
         case events.Transfer(target=target):
             return f"{node} starts to transfer leadership to n{target}"
+        case events.ChangeMembers(voters=voters, learners=learners):
+            return f"{node} starts a change to {describe_members(Members(voters, (), learners))}"
         case events.ReportSnapshot(follower=follower, delivered=delivered):
             return f"{node} learns that its snapshot for n{follower} was {'delivered' if delivered else 'lost'}"
         case events.Compact(index=index):
@@ -61,6 +63,16 @@ def describe_message(m: Any, *, short: bool = False) -> str:
         shown = [name for name in shown if name in _SHORT and (getattr(m, name) or name in ("success", "vote_granted", "value"))]
     values = ", ".join(f"{name}={_value(getattr(m, name))}" for name in shown)
     return f"{type(m).__name__}({values}) from n{m.sender}"
+
+
+def describe_members(members: Members) -> str:
+    """A configuration: `voters {n1, n2}, learners {n3}`."""
+    groups = []
+    for field in fields(members):
+        names = ", ".join(f"n{n}" for n in getattr(members, field.name))
+        if names:
+            groups.append(f"{field.name.replace('_', ' ')} {{{names}}}")
+    return ", ".join(groups)
 
 
 def describe_fault(fault: faults.Fault) -> str:

@@ -1,4 +1,4 @@
-"""Checks that reads are linearizable. The specs have no reads.
+"""Checks that reads are linearizable.
 
 The index at which a read is answered must cover everything that was committed when the read arrived (Raft: dissertation, section 6.4;
 Multi-Paxos: `impl/multi_paxos/reads.py`).
@@ -6,7 +6,6 @@ Multi-Paxos: `impl/multi_paxos/reads.py`).
 A stale answer needs a rare run: other nodes must commit at just the right time. So the checker also refuses an answer that is right by luck.
 Since the read arrived, the node must have heard from a member of each quorum, directly or through others. Otherwise this quorum could have committed
 more, and the node would give the same answer. Vector clocks tell whom a node has heard from.
-Leases fail this check, because clocks may stand still in a run.
 """
 
 from __future__ import annotations
@@ -46,17 +45,26 @@ class Reads:
             for m in messages:
                 self._sent[id(m)] = m, self._heard[n][:]
 
+    def _unheard(self, n: int, context: bytes) -> list[int]:
+        """The nodes from which a node has had no news since a read arrived."""
+        time, _ = self._asked.get(context, (0, 0))
+        return [m for m, heard in enumerate(self._heard[n], 1) if heard < time and m != n]
+
+    def _could_commit(self, context: bytes, nodes: frozenset[int]) -> bool:
+        """Whether some nodes could commit by themselves while a read waited."""
+        return self._is_quorum(nodes)
+
     def wrong(self, n: int, answers: Iterable[raft.ReadState | multi_paxos.ReadState]) -> str:
         """What is wrong with the first wrong answer of a node; empty if there is none."""
         for answer in answers:
-            time, committed = self._asked.get(answer.context, (0, 0))
+            _, committed = self._asked.get(answer.context, (0, 0))
             if answer.read_index < committed:
                 return (
                     f"stale read: {answer.context!r} may be answered at index {answer.read_index}, "
                     f"but {counted(committed, 'entry was', 'entries were')} committed when it arrived"
                 )
-            unheard = [m for m, heard in enumerate(self._heard[n], 1) if heard < time and m != n]
-            if self._is_quorum(frozenset(unheard)):
+            unheard = self._unheard(n, answer.context)
+            if self._could_commit(answer.context, frozenset(unheard)):
                 return (
                     f"a stale read is possible: n{n} answers {answer.context!r}, but its news from {node_names(unheard)} is older than this read. "
                     "That quorum could have committed more"

@@ -131,7 +131,7 @@ class StepSearch:
     def _choices(self, act: ir.Action, candidates: Candidates, node: Any) -> Iterator[tuple[Any, ...]]:
         """Arguments for a step of a given Raft node."""
         _, *others = act.parameters  # the first one is the node
-        domains = [candidates.get(binder.type.cls, ()) for binder in others]  # type: ignore[attr-defined]  # sorts and records
+        domains = [candidates.get(getattr(binder.type, "cls", object), ()) for binder in others]  # sorts and records
         yield from islice(product([node], *domains), _TRIED)
 
     def _try(self, act: ir.Action, arguments: tuple[Any, ...]) -> CloseStep:

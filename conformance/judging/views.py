@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from conformance.judging.describe import describe_ballot, node_names
+from conformance.judging.describe import describe_ballot, describe_members, node_names
 from impl import multi_paxos, raft
 from impl.host import Host, LogHost
 from impl.host.paxos_host import PaxosNode
@@ -36,6 +36,8 @@ def _described(n: int, host: Host) -> list[str]:
 
 def _raft(n: int, node: raft.Raft, applied: int) -> list[str]:
     log = f"log up to {node.log.last_index}, committed {node.commit_index}, applied {applied}"
+    if node.members != raft.Members(node.config.voters):
+        log += f", {describe_members(node.members)}"
     if node.role is not raft.Role.LEADER:
         votes = f", with votes from {node_names(v for v, granted in node.votes.items() if granted) or 'nobody'}" if node.votes else ""
         return [f"n{n} {_role(node)} in term {node.current_term}{votes}: {log}"]

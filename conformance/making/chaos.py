@@ -41,7 +41,7 @@ class Chaos:
     def __init__(self, cluster: Cluster, random: Random, situations: Sequence[Situation] = ()) -> None:
         self.cluster, self.random = cluster, random
         self.ids = tuple(cluster.hosts)
-        kinds = {**cluster.weights, **({"situation": 0.7} if situations and len(self.ids) > 1 else {})}
+        kinds = {**cluster.weights, **cluster.optional_events(), **({"situation": 0.7} if situations and len(self.ids) > 1 else {})}
         self._situations = random.sample(situations, min(3, len(situations)))
         self._kinds = [getattr(self, f"_{name}", None) or getattr(cluster, name) for name in kinds]
         self._cumulative = list(accumulate(weight * (random.choice([0.3, 1, 1, 3]) if weight < _RARE else 1) for weight in kinds.values()))

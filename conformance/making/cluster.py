@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, field, replace
 from random import Random
@@ -85,6 +85,14 @@ class Cluster:
         """Change a limit that stands in the code, such as MAX_BATCH_ENTRIES, until `limits_restored` ends."""
         self._note("limit", name, value)
         set_limit(self.package(), name, value)
+
+    def optional_events(self) -> dict[str, float]:
+        """More `weights`, for what the settings turn on."""
+        return {}
+
+    def stage(self, n: int) -> Hashable:
+        """How far a node is in a task of several stages; None if it has no such task."""
+        return None
 
     def role(self, n: int) -> str:
         """The role that the node takes itself to have. Empty if it is down, or if the protocol has no roles."""
@@ -376,6 +384,8 @@ class Play:
     @limits_restored()
     def effects(self) -> list[Effect]:
         """The effect of each call."""
+        if not self.moves:
+            return []  # the nodes may not even start
         cluster = self.cluster()
         checker, found = cluster.checker, []
 
@@ -438,12 +448,16 @@ class Effect:
     def is_minor(self) -> bool:
         """Whether a short description of the run can leave it out."""
         if self.event is None:  # a message is lost, or a command refused
-            return bool(self.move[0] != "recover")
+            return bool(self.move[0] not in ("recover", "pause", "drift"))
         return isinstance(self.event, events.BeginWrite) and not self.event.messages
 
     def __str__(self) -> str:
         if self.move[0] == "recover":
             return f"the faults end, and clients send requests{f'; {self.move[1]}' if str(self.move[1]) else ''}"
+        if self.move[0] == "pause":
+            return f"the time of {self.move[1]:g} ticks passes, but no timer fires"
+        if self.move[0] == "drift":
+            return f"the clock of n{self.move[1]} runs {'fast' if self.move[2] else 'slow'}"
         if self.move[0] == "lose":
             return f"{describe_message(self.message, short=True)} to n{self.move[2]} is lost"
         happened = self.event or self.attempted

@@ -38,9 +38,13 @@ _BRIEF = 5
 _BRIEF_EVENTS = 1_000
 GUIDED, SCRIPTED, UNDECIDED = "guided runs", "scripted runs", "undecided"
 """Counted in `Outcome.covered`."""
-ROUTED = "runs along ways that the explorer found"
+ROUTED = "runs from the explorer"
 _AFTER_A_ROUTE = 10
 """The number of random actions at the end of a route."""
+_FEATURED = 12
+"""The number of runs of a seed with optional features."""
+_MORE_ACTIONS = {"silence": 1, "poll": 2}
+"""Further actions of these runs (`schedules.Player`), and how often each is drawn."""
 BY_HAND = SCRIPTED
 """Its former name."""
 _GUIDED_SEEDS = range(5, 1 << 62, 3)
@@ -61,6 +65,13 @@ def with_settings(**settings: Any) -> Callable[[Scenario], Scenario]:
     return note
 
 
+@dataclass
+class _NoStart(Exception):
+    """A node has raised an error before the first event of a run."""
+
+    failure: Failure
+
+
 @dataclass(frozen=True)
 class Runs:
     """An implementation, and how its runs are made.
@@ -78,6 +89,10 @@ class Runs:
         make_node: Of a user's Raft: `module:function` or `path/to/file.py:function`.
         routes: Behaviours of the spec that runs follow.
         beliefs: What the checker compares if the nodes show it.
+        draw_features: Draws settings that turn optional features on, for a number of nodes.
+        proof: The proof of the spec, by its name in `ionian prove`; empty if there is none.
+        full_ends: In later seeds, one of so many situations ends with a full recovery.
+        brief_runs: The number of brief runs of a seed.
     """
 
     cluster: type[Cluster]
@@ -92,6 +107,10 @@ class Runs:
     make_node: str = ""
     routes: Sequence[Route] = ()
     beliefs: Sequence[str] = ()
+    draw_features: Callable[[Random, int], dict[str, Any]] | None = None
+    proof: str = ""
+    full_ends: int = 2
+    brief_runs: int = _BRIEF
 
     @property
     def name(self) -> str:
@@ -106,11 +125,24 @@ class Runs:
     def run(self, seed: int, nodes: int) -> Outcome:
         """The runs of one seed, up to the first that fails: short ones, one in which anything may happen, one in simulated time, and guided ones."""
         total = Outcome(0, 0, runs=0)
-        for outcome in self._outcomes(seed, nodes):
-            total += outcome
-            if total.failure is not None:
-                break
+        try:
+            for outcome in self._outcomes(seed, nodes):
+                total += outcome
+                if total.failure is not None:
+                    break
+        except _NoStart as stopped:
+            total += Outcome(0, 0, stopped.failure)
         return total
+
+    def _start(self, nodes: int, seed: int, **settings: Any) -> Cluster:
+        play = Play(self.cluster, nodes, seed, settings)
+        try:
+            return play.cluster()
+        except IonianError:
+            raise
+        except Exception as error:
+            _refuse_unreadable(error)
+            raise _NoStart(Failure(error, play, 0)) from error
 
     def _outcomes(self, seed: int, nodes: int) -> Iterator[Outcome]:
         if seed < _SCENARIO_SEEDS:
@@ -121,10 +153,12 @@ class Runs:
             if route.nodes <= nodes and (seed < _SCENARIO_SEEDS or (number + seed) % 3 == 0):
                 yield self.routed(number, seed, nodes)
         yield self.chaos(seed, nodes)
+        if self.draw_features is not None:
+            yield from (self.featured(number, seed, nodes) for number in range(_FEATURED))
         if not self.make_node:  # the simulator runs only Ionian's own implementations
             yield self.simulation(seed, nodes)
         # Brief runs end with one command. To let a cluster recover fully takes longer than the run, so many of these reach more states of the spec.
-        yield from (self._random_run(f"brief run {number} of {seed}", seed, nodes, _BRIEF_EVENTS, brief=True) for number in range(_BRIEF))
+        yield from (self._random_run(f"brief run {number} of {seed}", seed, nodes, _BRIEF_EVENTS, brief=True) for number in range(self.brief_runs))
         if seed in _GUIDED_SEEDS and nodes > 1:
             guide = Guide(self.cluster, nodes, Random(f"guide {seed}"))
             yield from (self.guided(guide, nodes, draw_world if number % 10 == 9 else bare_majority) for number in range(self.guided_runs))
@@ -137,7 +171,7 @@ class Runs:
 
     def cluster_for(self, scenario: Scenario, nodes: int) -> Cluster:
         """A new cluster with the settings of a scenario."""
-        return self.cluster(nodes, 0, **_own_settings.get(scenario, self.scenario_settings))
+        return self._start(nodes, 0, **_own_settings.get(scenario, self.scenario_settings))
 
     def scenario(self, happens: Scenario, nodes: int) -> Outcome:
         """A scripted run."""
@@ -148,8 +182,10 @@ class Runs:
         return outcome
 
     def situation(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A short run with one of the situations. Once each size of cluster has had them all, half of them end briefly."""
-        return self._random_run(f"situation {number} of {seed}", seed, nodes, situation=self.situations[number], brief=seed > 9 and (number + seed) % 2 == 0)
+        """A short run with one of the situations. Once each size of cluster has had them all, many end briefly."""
+        return self._random_run(
+            f"situation {number} of {seed}", seed, nodes, situation=self.situations[number], brief=seed > 9 and (number + seed) % self.full_ends != 1
+        )
 
     def chaos(self, seed: int, nodes: int, count: int = CHAOTIC_EVENTS) -> Outcome:
         """A run in which anything may happen at any time. At its end the faults stop, and the cluster must serve clients again."""
@@ -158,7 +194,7 @@ class Runs:
     def _random_run(self, name: str, seed: int, nodes: int, count: int = 0, *, situation: Situation | None = None, brief: bool = False) -> Outcome:
         """So many random events, or a situation in a cluster at rest, sometimes after another situation. The name seeds the choices."""
         random = Random(name)
-        cluster = self.cluster(nodes, seed, **self._settings(random, nodes))
+        cluster = self._start(nodes, seed, **self._settings(random, nodes))
         chaos = Chaos(cluster, random, self.situations)
 
         def go() -> None:
@@ -177,7 +213,7 @@ class Runs:
     def guided(self, guide: Guide, nodes: int, world: Callable[[Random, Cluster], World] | None = None) -> Outcome:
         """The run of a guide's next schedule. At its end, the cluster must serve clients in a world, if one is given."""
         schedule = guide.draw()
-        cluster = self.cluster(nodes, schedule.seed, **self._settings(Random(schedule.seed), nodes))
+        cluster = self._start(nodes, schedule.seed, **self._settings(Random(schedule.seed), nodes))
 
         def go() -> None:
             player, states = Player(cluster), []
@@ -190,16 +226,40 @@ class Runs:
 
         return self._followed(go, cluster.checker, cluster.play, Counter([GUIDED]))
 
+    def featured(self, number: int, seed: int, nodes: int) -> Outcome:
+        """A run with optional features, in which large actions and single events take turns."""
+        assert self.draw_features is not None, "the implementation has optional features"
+        random = Random(f"features {number} of {seed}")
+        settings = self._settings(random, nodes) | self.draw_features(random, nodes)
+        cluster = self._start(nodes, random.randrange(1000), **settings)
+        chaos = Chaos(cluster, random, self.situations)
+        guide = Guide(self.cluster, nodes, random, cluster.optional_events() | _MORE_ACTIONS)
+
+        def go() -> None:
+            chaos.lower_limits()
+            settle(cluster)
+            player = Player(cluster)
+            between = random.choice([0, 0, 5, 20])
+            for action in guide.draw().actions:
+                if random.random() < 0.3:
+                    player.try_next_stage(action, random)
+                player.play(action)
+                for _ in range(between):
+                    chaos.event()
+            cluster.recover(bare_majority(random, cluster) if number else None)
+
+        return self._followed(go, cluster.checker, cluster.play, chaos.happened)
+
     def routed(self, number: int, seed: int, nodes: int) -> Outcome:
         """A run that follows one of the routes, and goes on with random actions."""
         route = self.routes[number]
         random = Random(f"route {number} of {seed}")
-        cluster = self.cluster(nodes, seed, **{**self._settings(random, nodes), **route.settings})
+        cluster = self._start(nodes, seed, **{**self._settings(random, nodes), **route.settings})
 
         def go() -> None:
             route.follow(cluster, random)
             player = Player(cluster)
-            for action in Guide(self.cluster, nodes, random).draw().actions[:_AFTER_A_ROUTE]:
+            for action in Guide(self.cluster, nodes, random, cluster.optional_events()).draw().actions[:_AFTER_A_ROUTE]:
                 player.play(action)
             cluster.recover(bare_majority(random, cluster))
 

@@ -23,6 +23,8 @@ _LENGTH = 40
 """The number of random actions in a new schedule. A variation adds half as many."""
 _LONGEST = 40
 """Longer beginnings take too long to repeat."""
+_STAGE_ROUNDS = 6
+"""Most stages end within so many rounds of messages."""
 _RIVALS = 16
 """The rarest of so many random states is chosen."""
 _KINDS = {"elect": 5, "propose": 5, "heartbeat": 3, "read": 2, "old_messages": 4, "old_message": 2, "reboot": 1.5, "stall": 1, "compact": 2, "transfer": 0.5}
@@ -84,8 +86,28 @@ class Player:
         others = [peer for peer in action.peers if peer != n]
         self._old = {link: len(waiting) for link, waiting in c.links.items()}
         group = [n, *others[: action.reach]]
-        getattr(self, f"_{action.kind}")(n, group)
+        if hasattr(self, f"_{action.kind}"):
+            getattr(self, f"_{action.kind}")(n, group)
+        else:  # one of the cluster's optional events
+            c.call([(action.kind, n)])
         self._travel(group, action.hops)
+
+    def try_next_stage(self, action: Action, random: Random) -> None:
+        """All nodes talk, but only until the leader's stage changes. Then an action tries that stage.
+
+        Some stages, such as a joint configuration, are too short for actions at random moments.
+        """
+        c, leader = self.c, leader_of(self.c)
+        if leader is None or c.stage(leader) is None:
+            return
+        before = c.stage(leader)
+        for _ in range(_STAGE_ROUNDS):
+            c.talk(rest(c), 1)
+            c.work(leader)
+            if c.stage(leader) != before:
+                kind = random.choice(["poll", "poll", "silence", action.kind])
+                self.play(action._replace(kind=kind, node=leader, reach=len(c.hosts), hops=0))
+                return
 
     def _travel(self, group: Sequence[int], hops: int) -> None:
         c = self.c
@@ -124,6 +146,19 @@ class Player:
     def _heartbeat(self, n: int, _: Sequence[int]) -> None:
         self.c.tick(n)
 
+    def _silence(self, n: int, _: Sequence[int]) -> None:
+        """A node hears nothing for longer than any of its timeouts."""
+        for _tick in range(2 * self.c.hosts[n].config.election_ticks + 2):
+            self.c.work(n)
+            self.c.tick(n)
+
+    def _poll(self, n: int, group: Sequence[int]) -> None:
+        """A read reaches one node after the other, so an answer shows whose reply was the last."""
+        self.c.read(n)
+        for peer in group[1:]:
+            self._travel([n, peer], 2)
+            self.c.work(n)
+
     def _read(self, n: int, _: Sequence[int]) -> None:
         self.c.read(n)
 
@@ -155,10 +190,11 @@ class Player:
 class Guide:
     """Draws schedules, and learns from the abstract states that they reach."""
 
-    def __init__(self, cluster: type[Cluster], nodes: int, random: Random) -> None:
+    def __init__(self, cluster: type[Cluster], nodes: int, random: Random, more: Mapping[str, float] | None = None) -> None:
         self._random, self._ids = random, range(1, nodes + 1)
         self._kinds = {kind: weight for kind, weight in _KINDS.items() if kind not in ("compact", "transfer") or hasattr(cluster, kind)}
         self._kinds |= {kind: weight for kind, weight in _OPTIONAL.items() if kind in cluster.weights}
+        self._kinds |= more or {}
         self.visits: Counter[Hashable] = Counter()
         """The number of runs that have reached each state."""
         self._corpus: dict[Hashable, Schedule] = {}

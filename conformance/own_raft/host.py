@@ -105,7 +105,7 @@ class Host(host.Host):
                 raise self._lacks(name)
         return _Outside(self.own)
 
-    def crash(self, surviving: int = 0) -> None:
+    def crash(self, _: int = 0) -> None:
         """Lose everything except the disk."""
         self.own, self.node, self.sent = None, None, []
 

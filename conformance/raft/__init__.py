@@ -1,7 +1,8 @@
 """Checks `impl/raft` against `spec/deployed_raft.py`.
 
 **The spec** is Raft with more actions and none removed. They cover what implementations do beyond Figure 2: snapshots, a next
-index that is a guess, giving up leadership, a write that a crash interrupts. The explorer checks this spec like any other.
+index that is a guess, giving up leadership, a write that a crash interrupts. It also has changes of members, reads and leases.
+`ionian prove deployed-raft` proves it.
 `docs/check-a-refactor.md` lists which feature is which action.
 
 **The mapping** (`mapping.py`). A node hands out its changes in batches, each called a Ready. Other nodes learn nothing of a
@@ -19,8 +20,8 @@ that leaves too early is found: the spec has no step that sends it.
 **The comparison** (`comparison.py`) covers the node of the event, its log from the first position written, and the messages
 that it sends. From time to time a test compares everything.
 
-**What is not compared.** A correct node may store, count and send in another way than ours. So only what others can notice is
-compared: what a node has on disk, what it applies, and that the spec has sent each of its messages, too. A node may do less than
+**What is not compared.** A correct node may store, count and send in another way than ours. So only what others can notice must
+equal the spec: what a node has on disk, what it applies, and that the spec has sent each of its messages, too. A node may do less than
 the spec. No mistake can hide behind that (`tests/conformance/test_raft_tolerances.py` tries):
 
 - *It does not send a message, or sends it later.* The network may do the same to any message. A message that is never sent again
@@ -34,7 +35,10 @@ the spec. No mistake can hide behind that (`tests/conformance/test_raft_toleranc
 - *It sends again what the receiver holds* (`RaftSearch._stronger`). These entries are compared with the leader's log all the same.
 - *It acknowledges fewer entries than it holds* (`RaftSearch.acknowledge`). To acknowledge more is a mistake, and is found.
 
-`translation.py` translates messages, and `reasons.py` says why an event is wrong. `cluster.py`, `scenarios.py` and `situations.py` make the runs.
+**Memory and clocks** (`rules/`). Beliefs, election timers, configurations and leases are checked after each event.
+
+`translation.py` translates messages, and `reasons.py` says why an event is wrong. `cluster.py`, `scenarios.py` and `situations.py` make the runs,
+with `routes/` from the explorer and drifting `clocks.py`. `operator.py` demands that changes of members end.
 `storage.py` tests a user's storage, with `storage_faults.py` and `storage_runs.py`.
 """
 

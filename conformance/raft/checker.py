@@ -4,38 +4,51 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cache
 from typing import Any
 
 from conformance.judging.checker import HUGE, RefinementChecker, WrongEvent
 from conformance.judging.describe import describe_event
-from conformance.judging.reads import Reads
 from conformance.judging.safety import MONITORED, NodeFacts, Safety
 from conformance.judging.search import Candidates
 from conformance.judging.violation import Difference, RefinementViolation, sent_before_written
-from conformance.raft.beliefs import Belief, Beliefs
 from conformance.raft.comparison import Comparison
 from conformance.raft.crashes import explain_crash
 from conformance.raft.mapping import NodeState, View, snapshot_index, view_of
 from conformance.raft.reasons import Append, explain_differences
+from conformance.raft.rules.watch import Rules, Watch
 from conformance.raft.steps import HANDLERS, NodeEvent, RaftSearch
-from conformance.raft.timers import ElectionTimer
 from conformance.raft.translation import Translation
 from impl.host import events
 from impl.host.raft_host import RaftHost
-from impl.raft import Entries, Raft, Ready, messages
+from impl.raft import Config, Entries, Raft, Ready, members_in, messages
 from model_check.behaviour.refusal import false_helpers
 from model_check.behaviour.run import Run
 from model_check.traces.raft_rules import CANDIDATE_YIELDS
 from model_check.traces.reasons import Reason
 from spec.deployed_raft import DeployedRaft
-from spec.language import Scope
+from spec.language import Scope, Set
 from spec.raft import Node, Role
 from spec.replicated_log import Index, Term, Value
 
 ENDLESS = 100
 """After this many empty Readys in a row, the node is in a loop."""
-OF_OTHER_EVENTS = ("restart", "compact", "recall_snapshot", "vote_in_silence", "store_in_silence", "restore_in_silence", "lose_unwritten")
-"""Steps that only a crash, a restart or a compaction can be."""
+OF_OTHER_EVENTS = (
+    "restart",
+    "compact",
+    "recall_snapshot",
+    "vote_in_silence",
+    "store_in_silence",
+    "restore_in_silence",
+    "lose_unwritten",
+    "bootstrap",
+    "begin_read",
+    "confirm_read",
+    "answer_read",
+    "read_by_lease",
+    "expire_lease",
+)
+"""Steps that only the start, a crash, a restart, a compaction, a read or a clock can be."""
 
 
 @dataclass(slots=True)
@@ -51,8 +64,6 @@ class TrackedNode:
     """The events of the Ready that is being written. They count when the write has finished."""
     handed_out: tuple[Ready, View] | None = None
     """This Ready, and the node when it handed it out."""
-    belief: Belief | None = None
-    """What the node believes after its last event."""
 
 
 class Checker(RefinementChecker):
@@ -65,14 +76,14 @@ class Checker(RefinementChecker):
     search: RaftSearch
 
     def __init__(self, hosts: Mapping[int, RaftHost]) -> None:
-        run = Run(DeployedRaft(Scope(node=len(hosts), term=HUGE, index=HUGE, value=HUGE)))
+        run = _new_run(len(hosts), next(iter(hosts.values())).config)
         self.translation = Translation(lambda: run.peek("committed"))
         super().__init__(RaftSearch(run, self.translation), self.translation.legend)
         self.nodes = {n: NodeState(host, Node(n - 1), view_of(_node(host))) for n, host in hosts.items()}
         self.comparison = Comparison(self.run, self.translation, self.nodes.values())
-        self.reads = Reads(hosts, lambda some: 2 * len(some) > len(hosts))
-        self.beliefs = Beliefs(self.run)
-        self._timers = {n: _timer(host) for n, host in hosts.items()}
+        self.rules = Rules(run, hosts)
+        self.reads, self.beliefs = self.rules.reads, self.rules.beliefs
+        self._watches = {n: self._watch(s) for n, s in self.nodes.items()}
         self.safety = Safety()
         self._empty = 0
         self._tracked = {n: TrackedNode(s, s.view) for n, s in self.nodes.items()}
@@ -125,18 +136,14 @@ class Checker(RefinementChecker):
         changed = view != t.view
         if changed:
             self._show_to_monitor(event.host, node, view)
-        self._timers[event.host].observe(event)
-        if type(event) is events.Deliver:
-            self.beliefs.receive(event.message)
-        belief = self.beliefs.read(event.host, node)
-        new_belief = None if belief == t.belief else belief
-        t.belief = belief
-        if not changed and new_belief is None and not (type(event) is events.Deliver and type(event.message) in HANDLERS):
-            return
         appended = None
         if view.role is Role.LEADER and view.last_index > t.view.last_index:
             appended = _entries(node, t.view.last_index + 1, view.last_index)
-        t.pending.append(NodeEvent(self.events, event, view, changed, appended, new_belief))
+        belief = self._watches[event.host].observe(event, view, appended)
+        if not changed and belief is None and not (type(event) is events.Deliver and type(event.message) in HANDLERS):
+            return
+        written = t.state.host.disk.storage.last_index() if view.commit_index > t.view.commit_index else None
+        t.pending.append(NodeEvent(self.events, event, view, changed, appended, belief, written))
         t.view = view
 
     def _show_to_monitor(self, n: int, node: Raft, view: View) -> None:
@@ -155,7 +162,7 @@ class Checker(RefinementChecker):
         """A leader's Ready counts at once, because its AppendEntries leave at once. Any other Ready counts when it is on disk."""
         s, ready = t.state, t.state.host.writing
         assert ready is not None, "begin_write has queued a Ready"
-        self._timers[event.host].hands_out(ready)
+        self._watches[event.host].timer.hands_out(ready)
         self._queue(t, event)  # the node may do work in `ready`
         t.writing, t.pending, t.handed_out = t.pending, [], (ready, t.view)
         mark, leads = self._begin(), t.view.role is Role.LEADER
@@ -168,6 +175,7 @@ class Checker(RefinementChecker):
             t.writing = [replace(e, view=t.writing[led - 1].view) for e in t.writing[:led] if _waits_with_reply(e)] + t.writing[led:]
             self._explain(t, batch, event.messages)
             self.search.send(s, sent)
+            self.reads.confirm(event.host)
         if leads:
             s.view, s.unwritten = t.view, ready.entries
             self._compare(t, mark, event, event.messages, batch)
@@ -175,9 +183,9 @@ class Checker(RefinementChecker):
             note = sent_before_written([m for m in event.messages if _waits(m)])
             raise self._violation(t, mark, event, differences, note, batch=t.writing, sent=event.messages)
         self._empty = 0 if _holds_work(ready) else self._empty + 1
-        wrong = self.reads.wrong(event.host, ready.read_states) if self._empty < ENDLESS else f"n{s.host.id} hands out empty Readys without end"
-        if wrong:
-            raise self._violation(t, mark, event, note=wrong)
+        if self._empty >= ENDLESS:
+            raise WrongEvent(f"n{s.host.id} hands out empty Readys without end")
+        self.reads.check_answers(event.host, ready)
 
     def _finish_write(self, t: TrackedNode, event: events.FinishWrite) -> None:
         """The last Ready is on disk, and its replies leave."""
@@ -215,13 +223,18 @@ class Checker(RefinementChecker):
         """The node starts from its disk."""
         t.view = t.state.view = view_of(_node(t.state.host))
         self._show_to_monitor(event.host, _node(t.state.host), t.view)
-        self._timers[event.host] = _timer(t.state.host)
         self._compare(t, self._begin(), event, [])
+        self._watches[event.host] = self._watch(t.state)
+        self._queue(t, event)
+
+    def _watch(self, s: NodeState) -> Watch:
+        return Watch(self.rules, s.host, _node(s.host), s.view)
 
     def _compact(self, t: TrackedNode, event: events.Compact) -> None:
         mark = self._begin()
         self.search.approach_snapshot(t.state)
         self._compare(t, mark, event, [])
+        self._queue(t, event)
 
     # --- Explaining and comparing
 
@@ -238,11 +251,13 @@ class Checker(RefinementChecker):
             if found and not self._explain_otherwise(t, e, mark, sent):
                 raise self._violation(t, mark, e.event, found, number=e.number, batch=[e], after=e.view)
             t.state.commit_index = e.view.commit_index
-            if e.belief is not None:
-                try:
+            try:
+                if e.belief is not None:
                     self.beliefs.compare(t.state.host.id, e.belief)
-                except WrongEvent as error:
-                    raise self._broken_rule(t, e.event, error, e.number) from None
+                if e.written is not None and e.view.role is Role.LEADER:
+                    self.beliefs.compare_own_copy(t.state.host.id, e.written)
+            except WrongEvent as error:
+                raise self._broken_rule(t, e.event, error, e.number) from None
 
     def _explain_otherwise(self, t: TrackedNode, e: NodeEvent, mark: int, sent: Sequence[messages.Message]) -> bool:
         """Search for other steps than the guessed ones. If there are none, take the guessed ones again."""
@@ -302,7 +317,9 @@ class Checker(RefinementChecker):
             Node: [s.node for s in self.nodes.values() if s is not t.state],
             Term: [Term(view.current_term)],
             Index: [Index(i) for i in sorted({view.commit_index, view.last_index})],
-            Value: [self.translation.value(command) for e in batch if e.appended is not None for command in e.appended.commands[:1]],
+            Value: [
+                self.translation.value(command) for e in batch if e.appended is not None for command in e.appended.commands[:1] if members_in(command) is None
+            ],
         }
         for m in translated:
             candidates.setdefault(type(m), []).append(m)
@@ -314,8 +331,18 @@ def _node(host: RaftHost) -> Raft:
     return host.node
 
 
-def _timer(host: RaftHost) -> ElectionTimer:
-    return ElectionTimer(host.id, _node(host), host.config.election_ticks)
+@cache
+def _spec(nodes: int, members: bool, leases: bool) -> DeployedRaft:
+    switches = {"reads": 1, "members": int(members), "leases": int(leases)}
+    return DeployedRaft(Scope(node=nodes, term=HUGE, index=HUGE, value=HUGE, **switches))
+
+
+def _new_run(nodes: int, config: Config) -> Run:
+    """A run of the spec with the features that the nodes have."""
+    run = Run(_spec(nodes, config.dynamic_members, config.lease_ticks > 0))
+    if config.dynamic_members:
+        run.take("bootstrap", Set(Node(n - 1) for n in config.voters))
+    return run
 
 
 def _holds_work(ready: Ready) -> bool:

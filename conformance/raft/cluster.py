@@ -2,18 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping
+from random import Random
 from typing import Any, ClassVar
 from unittest.mock import patch
 
+from conformance.judging.progress import World
 from conformance.making import cluster
 from conformance.raft.checker import Checker
+from conformance.raft.clocks import Clocks
+from conformance.raft.mapping import members_of
+from conformance.raft.operator import Operator, draw_members
 from impl.host import RaftHost, events
+from impl.host.host import CommandLog, Host
 from impl.raft import MemoryStorage, ProposalRefused, messages
+from impl.simulation import cluster as simulation
 
 
 class Cluster(cluster.Cluster):
-    """Its events, with reads, snapshots and transfers of leadership."""
+    """Its events, with reads, snapshots, transfers of leadership, changes of members and clocks.
+
+    The setting `spares` lets the members change. So many of the last nodes are no members at first.
+    With `lease_ticks`, time passes with each tick and with `pause`.
+    """
 
     hosts: Mapping[int, RaftHost]
     protocol = "raft"
@@ -26,6 +37,82 @@ class Cluster(cluster.Cluster):
         super().__init__(nodes, seed, **settings)
         self._unreported: set[tuple[int, int]] = set()
         """The links on which a snapshot was sent since the last report."""
+        self._config = next(iter(self.hosts.values())).config
+        self._clocks = Clocks(self.hosts, self._config.max_drift)
+
+    def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
+        if "spares" not in settings:
+            return super()._make_hosts(nodes, seed, settings)
+        config = {**settings, "dynamic_members": True}
+        spares = min(config.pop("spares"), nodes - 1)  # a shortened run may have fewer nodes
+        simulated = simulation.Cluster(self.protocol, nodes - spares, config, spares=spares)
+        return simulated.hosts(seed, CommandLog)
+
+    def _handle(self, event: events.Event) -> None:
+        if self._config.lease_ticks:
+            if type(event) is events.Tick:
+                self._clocks.advance(1 / len(self.hosts))
+            event.now = self._clocks.readings[event.host]
+        super()._handle(event)
+
+    def optional_events(self) -> dict[str, float]:
+        """Changes of members, and faults of clocks."""
+        changes = {"reconfigure": 7.0} if self._config.dynamic_members else {}
+        return changes | ({"disturb_clock": 5, "read": 6} if self._config.lease_ticks else {})
+
+    # --- Members
+
+    def change_members(self, n: int, voters: tuple[int, ...], learners: tuple[int, ...] = ()) -> bool:
+        """An operator asks a node for other members. Returns whether the node accepts."""
+        if self.hosts[n].node is None or not self._config.dynamic_members or not voters:
+            return False
+        self._note("change_members", n, voters, *([learners] if learners else []))
+        return self._accepts(events.ChangeMembers(n, voters, learners))
+
+    def reconfigure(self, n: int) -> None:
+        """An operator asks a node for random members."""
+        if self.hosts[n].node is not None:
+            goal = draw_members(self._chance(), [*self.hosts], members_of(self.hosts[n]))
+            self.change_members(n, goal.voters, goal.learners)
+
+    def stage(self, n: int) -> Hashable:
+        """A leader's configuration, until its change is complete."""
+        if self.role(n) != "leader":
+            return None
+        members = members_of(self.hosts[n])
+        return None if members.is_settled and members == self.hosts[n].applied_members else members
+
+    def _serves(self, world: World) -> bool:
+        if self._config.dynamic_members:
+            Operator(self, Random(f"operator of {self._seed}")).demand_changes(world)
+            if world.brief:
+                return True
+        return super()._serves(world)
+
+    # --- Clocks
+
+    def pause(self, ticks: float) -> None:
+        """Time passes, but no node notices it: all timers are late."""
+        self._note("pause", ticks)
+        self._clocks.advance(ticks)
+
+    def drift(self, n: int, fast: bool) -> None:
+        """From now on, the node's clock is as fast or as slow as `max_drift` allows."""
+        self._note("drift", n, fast)
+        self._clocks.drift(n, fast)
+
+    def disturb_clock(self, n: int) -> None:
+        """The node's clock drifts, or there is a pause of up to about a lease."""
+        random = self._chance()
+        if random.random() < 0.3:
+            self.drift(n, random.random() < 0.5)
+        else:
+            self.pause(round(self._config.lease_ticks * random.choice([0.1, 0.5, 1, 1.5]), 2))
+
+    def _chance(self) -> Random:
+        return Random(self._seed << 32 | len(self.moves))
+
+    # --- Snapshots and transfers
 
     def begin_without_snapshot(self, n: int) -> None:
         """The node hands out a Ready while its storage cannot provide a snapshot, as `Storage.snapshot` allows."""
@@ -44,7 +131,7 @@ class Cluster(cluster.Cluster):
 
     def transfer(self, n: int, target: int) -> None:
         """A leader begins to hand over."""
-        if self.role(n) == "leader" and target != n:
+        if self.role(n) == "leader" and target != n and target in members_of(self.hosts[n]).voters:
             self._note("transfer", n, target)
             self._handle(events.Transfer(n, target))
 

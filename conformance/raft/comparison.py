@@ -99,7 +99,7 @@ class Comparison:
             return f"{name} {wrong}; it had applied the entries up to {s.applied}"
         if last > s.view.commit_index:
             return f"{name} applies entries up to {last}, but has committed only entries up to {s.view.commit_index}"
-        if tuple(self.run.peek("log", s.node)[first - 1 : last]) != self.translation.entries(committed):
+        if self.translation.as_applied(self.run.peek("log", s.node)[first - 1 : last]) != self.translation.entries(committed):
             return f"{name} applies other entries at {first}..{last} than its log holds"
         s.applied = last
         return ""

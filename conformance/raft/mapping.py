@@ -14,7 +14,7 @@ from typing import Any, NamedTuple, Protocol
 from conformance.judging.checker import Unreadable
 from conformance.raft.translation import Translation
 from impl.host.raft_host import RaftHost
-from impl.raft import Entries, Role
+from impl.raft import Entries, Members, Role
 from spec import raft as spec
 from spec.replicated_log import Entry, Index, Term
 
@@ -38,7 +38,7 @@ class RaftLog(Protocol):
 class RaftNode(Protocol):
     """What the checker reads of a node after each event: variables of Figure 2. How a node stores everything else is its own business.
 
-    The checker reads nothing of how a node counts votes, follows its followers, or builds messages.
+    What `rules/` reads besides is optional.
     """
 
     current_term: int
@@ -49,6 +49,10 @@ class RaftNode(Protocol):
     @property
     def log(self) -> RaftLog:
         """The node's log."""
+
+    @property
+    def members(self) -> Members:
+        """The configuration that the node uses. It is read only in runs whose members change."""
 
 
 class View(NamedTuple):
@@ -69,6 +73,12 @@ def view_of(node: RaftNode) -> View:
         return View(node.current_term, node.voted_for, ROLES[node.role], node.commit_index, log.last_index, log.last_term)
     except AttributeError as error:
         raise Unreadable(error, RaftNode) from error
+
+
+def members_of(host: RaftHost) -> Members:
+    """The configuration that the node of a host uses."""
+    assert host.node is not None, "the node is up"
+    return host.node.members if host.config.dynamic_members else Members(host.config.voters)
 
 
 @dataclass(slots=True)

@@ -11,10 +11,10 @@ from typing import Any
 from conformance.judging.progress import World
 from conformance.making.runs import Runs, with_settings
 from conformance.making.situations import MOST_TICKS, answer, propose_many, reboot, round_trip, talk, tell
-from conformance.raft import beliefs
 from conformance.raft.cluster import Cluster
 from conformance.raft.duties import DUTIES
 from conformance.raft.routes.follow import stored_routes
+from conformance.raft.rules import beliefs
 from conformance.raft.situations import SITUATIONS, snapshot_under_way, terms_ahead_of_the_longest_log
 from impl.raft.messages import InstallSnapshot
 from spec.deployed_raft import DeployedRaft
@@ -257,6 +257,13 @@ def draw_settings(random: Random) -> dict[str, Any]:
     }
 
 
+def draw_features(random: Random, nodes: int) -> dict[str, Any]:
+    """Settings with changing members, leases, or both. Long leases outlast an election."""
+    members = {"spares": random.randrange(nodes)}
+    leases = {"lease_ticks": random.choice([1, 3, 12]), "max_drift": random.choice([0, 0.05, 0.3])}
+    return dict(random.choice([members, members, leases, members | leases]))
+
+
 RUNS = Runs(
     Cluster,
     DeployedRaft,
@@ -266,5 +273,10 @@ RUNS = Runs(
     situations=SITUATIONS,
     routes=tuple(stored_routes().values()),
     beliefs=beliefs.KINDS,
+    draw_features=draw_features,
+    proof="deployed-raft",
+    guided_runs=60,
+    full_ends=7,
+    brief_runs=3,
 )
 """How `impl/raft` is run."""

@@ -6,20 +6,21 @@ code of the implementation. First comes the step that handles the message, then 
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from conformance.judging.search import StepSearch
-from conformance.raft.beliefs import Belief
 from conformance.raft.mapping import NodeState, View, snapshot_index
+from conformance.raft.rules.beliefs import Belief
 from conformance.raft.translation import SpecMessage, Translation
 from impl.host.events import Deliver, Event
-from impl.raft import Entries, messages
+from impl.raft import Entries, members_in, messages
 from model_check.behaviour.run import Run
 from model_check.traces.ionian.late_messages import is_part_of
 from model_check.traces.ionian.roles import steps_to_role
-from spec.language import Window
+from spec.language import Set, Window
 from spec.raft import AppendEntries, AppendReply, Node, Role, VoteReply
 from spec.replicated_log import Index, Term
 
@@ -40,6 +41,8 @@ class NodeEvent:
     """The entries that a leader appended."""
     belief: Belief | None = None
     """What the node believes after the event, if that has changed."""
+    written: int | None = None
+    """If the event commits: the last index on the node's disk then."""
 
     @property
     def message(self) -> messages.Message | None:
@@ -120,9 +123,31 @@ class RaftSearch(StepSearch):
             return
         if e.appended is not None:
             for command in e.appended.commands:
-                self.take("client_request", n, self.translation.value(command))
+                self._append(n, command)
+        if s.host.config.lease_ticks and run.peek("commit_index", n) < view.commit_index:
+            self._end_old_leases(n)
         while run.peek("commit_index", n) < view.commit_index and self.take("advance_commit", n, Index(view.commit_index)):
             pass
+
+    def _append(self, n: Node, command: bytes) -> None:
+        value, members = self.translation.value(command), members_in(command)
+        if members is None:
+            self.take("client_request", n, value)
+            return
+        self.translation.configurations.add(value)
+        voters = Set(Node(voter - 1) for voter in members.voters)
+        self.take("change_members", n, value, voters, bool(members.old_voters))
+
+    def _end_old_leases(self, n: Node) -> None:
+        """End the leases in a leader's log. `rules/leases.py` has checked that it has waited."""
+        run = self.run
+        for peer, term in run.peek("current_term").items():
+            if run.peek("role", peer) is not LEADER or term >= run.peek("current_term", n):
+                continue
+            log = run.peek("log", n)
+            last = bisect_right(log, term, key=lambda entry: entry.term)
+            if last > run.peek("expired", peer) and log[last - 1].term == term:
+                self.take("expire_lease", peer, Index(last))
 
     def _approach_role(self, s: NodeState, view: View) -> None:
         """Take the steps that lead to a term and a role."""

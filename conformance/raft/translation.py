@@ -6,7 +6,8 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 
 from conformance.judging.checker import WrongEvent
-from impl.raft import Entries, messages
+from conformance.judging.describe import describe_members
+from impl.raft import Entries, members_in, messages
 from spec.language import Window
 from spec.raft import AppendEntries, AppendReply, Node, RequestVote, VoteReply
 from spec.replicated_log import Entry, Index, Term, Value
@@ -26,16 +27,23 @@ class Translation:
     def __init__(self, agreed: Callable[[], Sequence[Entry]]) -> None:
         self._agreed = agreed
         self._values: dict[bytes, Value] = {}
+        self.configurations: set[Value] = set()
+        """The values that stand for configurations."""
         self._entry = cache(lambda term, command: Entry(Term(term), self.value(command)))
         self._messages: dict[int, tuple[messages.Message, Translated]] = {}
 
     def legend(self) -> dict[str, str]:
         """What the values of the spec stand for. Its nodes have the same names as those of the cluster."""
-        return {f"v{number}": repr(command) if command else "b'' (a new leader's no-op)" for number, command in enumerate(self._values, 1)}
+        return {f"v{number}": _described(command) for number, command in enumerate(self._values, 1)}
 
     def value(self, command: bytes) -> Value:
         """The Value of a command; equal commands have the same one."""
         return self._values.setdefault(command, Value(len(self._values)))
+
+    def as_applied(self, entries: Iterable[Entry]) -> tuple[Entry, ...]:
+        """Entries as a state machine gets them: a configuration is an empty command."""
+        hidden = self.configurations
+        return tuple(self._entry(e.term, b"") if e.value in hidden else e for e in entries)
 
     def entries(self, run: Entries) -> tuple[Entry, ...]:
         """Several entries."""
@@ -84,3 +92,10 @@ class Translation:
             raise WrongEvent(f"a snapshot covers the log up to index {last_index}, but only {len(agreed)} entries were ever committed")
         last = agreed[last_index - 1]
         return (*agreed[: last_index - 1], last if last.term == last_term else Entry(Term(last_term), last.value))
+
+
+def _described(command: bytes) -> str:
+    members = members_in(command)
+    if members is not None:
+        return describe_members(members)
+    return repr(command) if command else "b'' (a new leader's no-op)"

@@ -11,7 +11,7 @@ from click.core import ParameterSource
 from rich.console import Console
 from rich.text import Text
 
-from conformance.campaign import IMPLEMENTATIONS, MIX, Campaign, find_implementation
+from conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS, Campaign, find_implementation
 from conformance.judging.progress import Stuck
 from conformance.judging.safety import MONITORED, NOT_SEEN
 from conformance.judging.violation import BrokenDuty, RefinementViolation
@@ -27,8 +27,6 @@ from model_check.behaviour.progress import live
 from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.behaviour.wording import counted, duration, listed, number
 
-_SEEDS = 28
-"""With so many, a correct implementation takes about a minute."""
 _MORE = 10
 """The next command suggests this many times the number of seeds."""
 _RAREST = 3
@@ -45,7 +43,7 @@ class _Name(click.Choice[str]):
 
 @click.command("impl")
 @click.argument("name", type=_Name(list(IMPLEMENTATIONS)), metavar="NAME")
-@click.option("--seeds", type=click.IntRange(min=1), default=_SEEDS, show_default=True, metavar="N", help="Use the seeds 0 to N-1. Each gives several runs.")
+@click.option("--seeds", type=click.IntRange(min=1), default=SEEDS, show_default=True, metavar="N", help="Use the seeds 0 to N-1. Each gives several runs.")
 @click.option("--seed", type=click.IntRange(min=0), default=None, metavar="K", help="Use only seed K.")
 @click.option("--nodes", "--servers", "nodes", type=click.IntRange(min=1), default=None, metavar="N", help="Number of nodes.  [default: 1 to 7, mixed]")
 @click.option("--full", is_flag=True, help="For a run that diverges, also show it as Python, and the whole state.")
@@ -73,7 +71,7 @@ def refine_impl(
     fails is shortened and shown.
 
     \b
-    ionian refine impl raft                          about a minute
+    ionian refine impl raft                          a minute or two
     ionian refine impl raft --seeds 1000 --nodes 5   more runs, all with 5 nodes
 
     Exit status: 0 conforms, 1 diverges, 2 usage error, 3 interrupted, or a run got no verdict.
@@ -123,6 +121,8 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         put(out, f"including {listed(kinds)}", 2)
     if campaign.covered[MONITORED]:
         put(out, f"monitor: all states are safe; not seen: {', '.join(NOT_SEEN)}", 2)
+    if campaign.subject.proof:
+        put(out, f"proof of this spec (not run now): ionian prove {campaign.subject.proof}", 0)
     put(out, f"not covered: {'; '.join(_gaps(campaign))}", 0)
     put(out, f"next: {_command(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}", 0)
 
@@ -137,6 +137,8 @@ def _gaps(campaign: Campaign) -> list[str]:
         *([f"the spec's step{'s' if len(never) > 1 else ''} {', '.join(never)}"] if never else []),
         *([f"progress in {counted(undecided, 'run')} with too many messages"] if (undecided := campaign.covered[UNDECIDED]) else []),
         *([f"beliefs about {listed(unseen)}, which no node showed"] if unseen else []),
+        *(["clocks beyond max_drift", "lost disks"] if campaign.subject.draw_features else []),
+        *([] if campaign.subject.proof else ["a proof of this spec"]),
         "malformed messages",
         "real networks, disks and threads",
     ]

@@ -1,9 +1,13 @@
 """Mistakes from public bug reports on other Rafts, and their siblings, planted in `impl/raft`."""
 
+import sys
 from dataclasses import replace
 
+from impl.raft import membership, reads
+from impl.raft.configurations import Configurations
 from impl.raft.messages import RequestVote
-from tests.conformance.planting import Replacement
+from impl.raft.quorum import Voters
+from tests.conformance.planting import Replacement, seeing, setting
 
 
 def _keeps_matches():
@@ -78,5 +82,133 @@ BELIEFS_AND_TIMERS = (
         "a former leader restarts the election timer",
         "replication._refuse_earlier_term",
         _restarts_if(lambda node, m: True),
+    ),
+)
+
+
+def _promotes_the_next_at_once(proceed, node):
+    """Learners become voters one by one, without a joint configuration, and without waiting."""
+    members = node.members
+    new = sorted({*members.next_voters} - {*members.voters})
+    ready = node.commit_index >= node.term_start and membership.is_committed(node)
+    if new[1:] and ready and membership.have_caught_up(node):
+        for count in (1, 2):
+            voters = tuple(sorted([*members.voters, *new[:count]]))
+            membership._append(node, replace(members, voters=voters))
+    else:
+        proceed(node)
+
+
+def _commits_alone(advance_commit, node):
+    alone = node.log.configurations.at(node.commit_index).nodes == (node.id,)
+    alone |= node.members.old_voters == (node.id,) and not membership.is_committed(node)
+    if alone and node.read_lease is None and node.log.stable_index >= node.term_start:
+        node.commit_to(node.log.stable_index)
+        node.to_replicate = True
+        reads.confirm_reads(node)
+    advance_commit(node)
+
+
+def _overlooks_snapshots(have_caught_up, node):
+    """A learner counts only once it has acknowledged an entry after the snapshot that it got."""
+    new = [p for p in node.followers if p.id in {*node.members.next_voters} - {*node.members.voters}]
+    by_snapshot = any(p.snapshot_term and p.match_index < node.log.first_index() for p in new)
+    return have_caught_up(node) and not by_snapshot
+
+
+def _asks_the_clock_at_ticks(tick, node):
+    """The lease's end is noticed only at the next tick."""
+    lease = node.read_lease
+    if lease is not None:
+        clock = getattr(lease._clock, "true", lease._clock)
+        now = clock()
+
+        def late():
+            return now if sys._getframe(1).f_code.co_name == "covers_read" else clock()
+
+        late.true, lease._clock = clock, late
+    tick(node)
+
+
+def _with_voters(function, node, voters, *arguments):
+    configurations = node.log.configurations
+    true, configurations.voters = configurations.voters, voters
+    function(node, *arguments)
+    configurations.voters = true
+
+
+def _ignoring_old_voters(function, voters, *arguments):
+    return function(Voters(voters._ids), *arguments)
+
+
+MEMBERS_AND_LEASES = (
+    Replacement(
+        "a deleted configuration stays in use",
+        "log.Log._truncate",
+        seeing("configurations", lambda *_: Configurations((1,))),
+    ),
+    Replacement(
+        "a second learner is promoted before the first promotion is committed",
+        "membership.proceed",
+        _promotes_the_next_at_once,
+    ),
+    Replacement(
+        "the only voter commits alone, although an entry adds voters",
+        "replication.advance_commit",
+        _commits_alone,
+    ),
+    Replacement(
+        "a learner that catches up by a snapshot waits for the next write",
+        "membership.have_caught_up",
+        _overlooks_snapshots,
+    ),
+    Replacement("a timer checks the lease, not each read", "core.Raft.tick", _asks_the_clock_at_ticks),
+    Replacement(
+        "a lease read asks only whether the node leads",
+        "lease.Lease.covers_read",
+        lambda f, lease: f(lease) or True,
+    ),
+    # --- Siblings
+    Replacement(
+        "old voters do not count for a commit",
+        "quorum.Voters.reached_by_quorum",
+        _ignoring_old_voters,
+    ),
+    Replacement(
+        "old voters do not count in an election",
+        "election.count_vote",
+        lambda f, node, voter, granted: _with_voters(f, node, Voters(node.members.voters), voter, granted),
+    ),
+    Replacement(
+        "old voters do not count for a read",
+        "reads.confirm_reads",
+        lambda f, node: _with_voters(f, node, Voters(node.members.voters)),
+    ),
+    Replacement(
+        "a snapshot has the latest configuration",
+        "core.Raft.snapshot_data",
+        lambda f, node, index, state: f(node, node.log.last_index, state),
+    ),
+    Replacement(
+        "a learner stands for election",
+        "membership.may_stand",
+        lambda f, node: f(node) or node.id in node.members.learners,
+    ),
+    Replacement(
+        "a removed voter never stands",
+        "membership.may_stand",
+        lambda f, node: node.id in node.voters.nodes,
+    ),
+    Replacement("a removed node disturbs the leader", "membership.is_outsider", lambda *_: False),
+    Replacement("a removed leader never steps down", "membership.must_step_down", lambda *_: False),
+    Replacement(
+        "a new leader ignores drift",
+        "lease.Lease.__init__",
+        setting("wait", lambda lease, *_: lease.duration),
+    ),
+    Replacement(
+        "a lease begins at the commit",
+        "lease.Lease.commit",
+        setting("end", lambda lease, _: lease._clock() + lease.duration),
     ),
 )

@@ -4,7 +4,8 @@ import sys
 
 import pytest
 
-from conformance.raft import Cluster, beliefs
+from conformance.raft import Cluster
+from conformance.raft.rules import beliefs
 from conformance.raft.scenarios import RUNS
 from impl.raft.state import State
 from ionian.report.conformance import text

@@ -243,7 +243,8 @@ def test_together_the_runs_take_every_step_that_the_spec_has():
         for _ in range(2_000):
             chaos.event()
         found += taken(cluster)
-    assert {a.name for a in DeployedRaft().ir.actions} - found.keys() <= {"restore_in_silence", "acknowledge_committed"}
+        found += RUNS.featured(1, seed, 3).covered
+    assert {a.name for a in DeployedRaft.ir.actions} - found.keys() <= {"restore_in_silence", "acknowledge_committed"}
 
 
 def test_where_a_hint_is_missing_the_steps_are_found_by_search(monkeypatch):

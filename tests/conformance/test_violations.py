@@ -157,7 +157,7 @@ def test_what_the_implementation_raises_is_a_failure_too(monkeypatch):
 
 def test_every_sentence_is_for_a_guard_of_a_spec():
     """Where a rule or a guard changes its name, its sentence is to follow."""
-    source = "".join((ROOT / "spec" / name).read_text() for name in ("raft.py", "deployed_raft.py", "paxos.py", "multi_paxos.py"))
+    source = "".join((ROOT / "spec" / name).read_text() for name in ("raft.py", "deployed_raft.py", "members.py", "paxos.py", "multi_paxos.py"))
     assert [key for key in SENTENCES if key.rpartition(": ")[2] not in source] == []
 
 
@@ -246,3 +246,12 @@ def test_a_divergence_can_be_seen_as_a_page(tmp_path: Path, monkeypatch: pytest.
     assert '"verdict":"DIVERGES"' in text
     assert "before its disk write had finished" in text
     assert "before its disk write had finished" in " ".join(capsys.readouterr().out.split())
+
+
+def test_a_node_that_cannot_start_diverges(capsys):
+    from ionian.cli.main import run
+    from tests.conformance.planting import Replacement
+
+    with Replacement("no start", "log.Log.__init__", lambda *_: 1 / 0).in_place():
+        assert run(["refine", "impl", "raft", "--full"]) == 1
+    assert "The implementation raised ZeroDivisionError" in capsys.readouterr().out

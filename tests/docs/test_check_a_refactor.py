@@ -44,7 +44,7 @@ def test_the_correct_refactor_passes(ionian):
     arguments, shown = CONFORMS
     status, printed = ionian(CORRECT, f"{arguments} --seeds 2")
     assert status == 0
-    for start in re.findall(r"^(CONFORMS|covered: .*?, |  runs:|  rarest situations:|not covered:|next: )", shown, flags=re.MULTILINE):
+    for start in re.findall(r"^(CONFORMS|covered: .*?, |  runs:|  rarest situations:|proof of .*|not covered:|next: )", shown, flags=re.MULTILINE):
         assert f"\n{start}" in f"\n{printed}"
 
 
@@ -65,5 +65,5 @@ def test_its_commands_work():
 
 def test_its_tables_have_every_variable_and_every_step():
     told = set(re.findall(r"`(\w+)`", DOCUMENT))
-    assert {v.name for v in DeployedRaft().ir.variables if v.kind != "history"} <= told  # the sets of messages too
-    assert {a.name for a in DeployedRaft().ir.actions} - {a.name for a in Raft.ir.actions} <= told
+    assert {v.name for v in DeployedRaft.ir.variables if v.kind != "history"} <= told  # the sets of messages too
+    assert {a.name for a in DeployedRaft.ir.actions} - {a.name for a in Raft.ir.actions} <= told

@@ -7,6 +7,7 @@ report says so.
 | belief | where a node shows it | at most |
 |---|---|---|
 | matches | `progress[p].match_index` | the spec's `match_index` |
+| its own copy is written | its commit index | what its disk holds, if the spec `counted` it |
 | votes | `votes` of a candidate | the spec's `votes_granted` |
 | pre-votes | `votes` of a pre-candidate | those that have arrived for its next term |
 | confirmations of reads | `progress[p].read_round` | the last round of this term that p answered |
@@ -21,8 +22,11 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from conformance.judging.checker import WrongEvent
-from impl.raft import Raft, Role, messages
+from conformance.raft.mapping import View
+from conformance.raft.rules.members import is_quorum
+from impl.raft import Members, Raft, Role, messages
 from model_check.behaviour.run import Run
+from model_check.traces.raft_rules import NAMED
 from spec import raft as spec
 
 MATCHES = "matches"
@@ -32,6 +36,7 @@ KINDS = (MATCHES, VOTES, CONFIRMATIONS)
 
 _OF_MATCHES = "A leader's matchIndex starts at 0, and rises only by replies (Raft, Figure 2)."
 _OF_VOTES = "A vote counts only in the election for which it was granted (Raft, section 5.2)."
+_OF_PRE_VOTES = "A node begins a term only if a quorum would vote for it (dissertation, 9.6)."
 _OF_READS = "Only the answer to a later heartbeat confirms a read (dissertation, section 6.4)."
 
 
@@ -52,6 +57,8 @@ class Beliefs:
         """The kinds of beliefs that some node has shown."""
         self._pre_votes: set[tuple[int, int, int]] = set()
         """Those that have arrived: term, voter and candidate."""
+        self._deserved: set[tuple[int, int, int]] = set()
+        """Those that the voter was allowed to grant."""
         self._asked: Counter[tuple[int, int]] = Counter()
         """By term and follower: the last round of reads that has reached the follower."""
         self._confirmed: Counter[tuple[int, int]] = Counter()
@@ -59,7 +66,7 @@ class Beliefs:
         self._earlier_rounds: dict[int, int] = {}
         """By term: the leader's round at its election. No read waits for it."""
 
-    def receive(self, m: messages.Message) -> None:
+    def receive(self, m: messages.Message, receiver: View) -> None:
         """Follow a message that arrives."""
         if type(m) is messages.AppendEntries or type(m) is messages.InstallSnapshot:
             key = m.term, m.receiver
@@ -70,6 +77,20 @@ class Beliefs:
                 self._confirmed[key] = min(m.read_round, self._asked[key])
         elif type(m) is messages.VoteReply and m.pre_vote and m.vote_granted:
             self._pre_votes.add((m.term, m.sender, m.receiver))
+            if (m.term, m.sender, m.receiver) not in self._deserved:
+                wrong = f"n{m.sender} granted n{m.receiver} a pre-vote for term {m.term}"
+                raise WrongEvent(f"{wrong}, but could not have voted so", _OF_PRE_VOTES)
+        elif type(m) is messages.RequestVote and m.pre_vote and m.term >= receiver.current_term:
+            own = receiver.last_term, receiver.last_index
+            if (m.last_log_term, m.last_log_index) >= own:
+                self._deserved.add((m.term, m.receiver, m.sender))
+
+    def check_pre_votes(self, n: int, term: int, members: Members) -> None:
+        """Raise WrongEvent unless a quorum has granted a node its pre-votes for a term."""
+        granted = [p for p in members.nodes if p == n or (term, p, n) in self._pre_votes]
+        if not is_quorum(members, granted):
+            wrong = f"n{n} begins term {term} without the pre-votes of a quorum"
+            raise WrongEvent(wrong, _OF_PRE_VOTES)
 
     def read(self, n: int, node: Raft) -> Belief | None:
         """What the spec must judge later. Raises WrongEvent for a belief that messages refute."""
@@ -105,6 +126,13 @@ class Beliefs:
                 right = f"only entries up to {known}" if known else "nothing"
                 right = f"n{peer} has acknowledged {right} in term {belief.term}"
                 raise WrongEvent(f"{wrong}, but {right}", _OF_MATCHES)
+
+    def compare_own_copy(self, n: int, written: int) -> None:
+        """Raise WrongEvent if a leader's commit needs a copy that is not on its disk."""
+        counted = self._run.peek("counted", spec.Node(n - 1))
+        if counted > written:
+            wrong = f"n{n} counted its own copy of entry {counted} before it had written the entry"
+            raise WrongEvent(wrong, NAMED["leader counts what it has written"])
 
     def _votes(self, node: Raft) -> frozenset[int]:
         try:

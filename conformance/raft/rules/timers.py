@@ -11,18 +11,26 @@ It **must not** restart at any other event. Otherwise a node that cannot win kee
 
 It ends after 1 to 2 times `election_ticks`. That is checked by the elections that a node starts.
 If the node shows `election_elapsed`, a wrong restart is found at once.
+The timer of a node that is no voter is free, but only voters stand for election.
+
+With CheckQuorum, a leader that hears no quorum for two timeouts steps down. A leader that has heard
+a quorum within one timeout stays. A leader whose removal is committed steps down within two.
 """
 
 from __future__ import annotations
 
 from conformance.judging.checker import WrongEvent
+from conformance.raft.rules.members import Change, is_quorum, votes_in
 from impl.host import events
-from impl.raft import Raft, Ready, Role, messages
+from impl.raft import Config, Raft, Ready, Role, messages
 from model_check.behaviour.wording import counted
 
 MUST = "An election timer restarts when the node answers its leader, grants a vote, or stands for election (Raft, Figure 2)."
 MUST_NOT = "Only a leader, a granted vote or a new role delays an election (Raft, Figure 2)."
 ONLY_THEN = "Only a timeout or the present leader starts an election (dissertation, section 3.10)."
+ONLY_VOTERS = "Only voters stand, and those who have just been removed (dissertation, 4.2.2)."
+REMOVED = "A leader steps down once its removal is committed (Raft, section 6)."
+CHECK_QUORUM = "A leader steps down if it hears no quorum, and only then (dissertation, 6.2)."
 
 _APPENDS = (messages.AppendEntries, messages.InstallSnapshot)
 _OF_LEADERS = (*_APPENDS, messages.ReadReply, messages.TimeoutNow)
@@ -32,10 +40,11 @@ _STANDING = (Role.PRE_CANDIDATE, Role.CANDIDATE)
 class ElectionTimer:
     """The bounds on the timer of one node, from its start to its crash. Times are in its ticks."""
 
-    def __init__(self, n: int, node: Raft, election_ticks: int) -> None:
-        self._name = f"n{n}"
+    def __init__(self, config: Config, node: Raft, change: Change) -> None:
+        self._name = f"n{config.id}"
+        self._config = config
         self._node = node
-        self._shortest = election_ticks
+        self._shortest = config.election_ticks
         self._standing = node.role, node.current_term, node.voted_for
         self._now = 0
         self._allowed = 0
@@ -45,6 +54,20 @@ class ElectionTimer:
         self._cause = "started"
         self._heard: int | None = None
         """When the node first heard its leader since its last Ready."""
+        self._messages: dict[int, int] = {}
+        """When it last heard each node."""
+        self._acknowledgements: dict[int, int] = {}
+        self.use(change)
+
+    def use(self, change: Change) -> None:
+        """The node has another configuration."""
+        self._members = change.members
+        self._index = change.index
+        self._removed: int | None = None
+        """When it first handed out a Ready as a leader whose removal is committed."""
+        self._votes = votes_in(change.members, self._config.id)
+        self._may_stand = self._votes or votes_in(change.before, self._config.id)
+        self._allowed = self._now
 
     def observe(self, event: events.Event) -> None:
         """Follow an event. Raises WrongEvent if the timer breaks a rule."""
@@ -59,11 +82,18 @@ class ElectionTimer:
             self._standing = standing
         elif node.role is Role.PRE_CANDIDATE and type(event) is events.Tick and self._may_end():
             self._allowed = self._now  # it may have asked for pre-votes again
-        if node.role is not Role.LEADER:
+        if node.role is Role.LEADER:
+            if type(event) is events.Tick:
+                self._check_leader()
+            elif type(event) is events.Transfer:
+                self._removed = None
+        elif self._votes:
             self._check()
 
     def hands_out(self, ready: Ready) -> None:
         """Follow a Ready. A node may ignore a message; only its answer shows that it has not."""
+        if not self._votes and self._removed is None and self._node.role is Role.LEADER:
+            self._removed = self._now if self._node.commit_index >= self._index else None
         heard, self._heard = self._heard, None
         if heard is None or heard <= self._required:
             return
@@ -75,7 +105,10 @@ class ElectionTimer:
     def _receive(self, m: messages.Message) -> None:
         if m.term != self._node.current_term:
             return
-        if type(m) in _OF_LEADERS:
+        self._messages[m.sender] = self._now
+        if type(m) is messages.AppendReply and m.success:
+            self._acknowledgements[m.sender] = self._now
+        elif type(m) in _OF_LEADERS:
             self._allowed = self._now
             if self._heard is None and type(m) in _APPENDS:
                 self._heard = self._now
@@ -87,6 +120,9 @@ class ElectionTimer:
         node = self._node
         role, term, _ = self._standing
         message = event.message if type(event) is events.Deliver else None
+        if role is Role.LEADER and type(event) is events.Tick:
+            self._check_step_down()
+        self._acknowledgements.clear()
         if node.role in _STANDING and (node.role is not role or type(event) is events.Tick):
             self._check_election(event, role, term)
             self._require("stood for election")
@@ -96,6 +132,8 @@ class ElectionTimer:
             self._allowed = self._now
 
     def _check_election(self, event: events.Event, role: Role, term: int) -> None:
+        if not self._may_stand:
+            raise WrongEvent(f"{self._name} stands for election, but is no voter", ONLY_VOTERS)
         if type(event) is events.Tick and not self._may_end():
             wrong = f"{self._name} stands for election, but {self._last_required()}"
             raise WrongEvent(f"{wrong}; election_ticks is {self._shortest}", MUST)
@@ -104,6 +142,26 @@ class ElectionTimer:
             if type(m) is not messages.TimeoutNow or m.term < term:
                 cause = f"{type(m).__name__} of term {m.term}"
                 raise WrongEvent(f"{self._name} ends term {term} because of {cause}", ONLY_THEN)
+
+    def _check_leader(self) -> None:
+        ticks = 2 * self._shortest + 1
+        if self._removed is not None and self._now - self._removed >= ticks:
+            wrong = f"{self._name} committed its removal {ticks} ticks ago, but still leads"
+            raise WrongEvent(wrong, REMOVED)
+        is_due = self._config.check_quorum and self._now - self._allowed >= ticks
+        if is_due and not self._has_heard(self._messages, ticks):
+            wrong = f"{self._name} has heard from no majority for {ticks} ticks, but still leads"
+            raise WrongEvent(wrong, CHECK_QUORUM)
+
+    def _check_step_down(self) -> None:
+        stays_voter = self._config.id in self._members.voters
+        if stays_voter and self._has_heard(self._acknowledgements, self._shortest):
+            wrong = f"{self._name} steps down, but has heard a quorum within an election timeout"
+            raise WrongEvent(wrong, CHECK_QUORUM)
+
+    def _has_heard(self, last: dict[int, int], ticks: int) -> bool:
+        heard = [peer for peer, time in last.items() if self._now - time < ticks]
+        return is_quorum(self._members, [self._config.id, *heard])
 
     def _check(self) -> None:
         waited = self._now - self._allowed

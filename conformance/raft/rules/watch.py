@@ -1,0 +1,89 @@
+"""Shows each event of a run to the rules of this folder. They raise WrongEvent."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from math import inf
+
+from conformance.raft.mapping import View
+from conformance.raft.rules.beliefs import Belief, Beliefs
+from conformance.raft.rules.leases import Lease
+from conformance.raft.rules.members import Changes
+from conformance.raft.rules.reads import Reads
+from conformance.raft.rules.timers import ElectionTimer
+from impl.host import RaftHost, events
+from impl.raft import Entries, Raft
+from impl.raft.messages import ReadRequest, TimeoutNow
+from model_check.behaviour.run import Run
+from spec.raft import Role
+
+_WRITES = (events.BeginWrite, events.FinishWrite)
+
+
+class Rules:
+    """What the rules know of a whole run."""
+
+    def __init__(self, run: Run, hosts: Mapping[int, RaftHost]) -> None:
+        self.beliefs = Beliefs(run)
+        self.changes = Changes(hosts)
+        self.reads = Reads(run, hosts)
+
+
+class Watch:
+    """Follows one node from its start to its crash."""
+
+    def __init__(self, rules: Rules, host: RaftHost, node: Raft, view: View) -> None:
+        self._rules = rules
+        self._config = host.config
+        self._node = node
+        self._view = view
+        self._change = rules.changes.up_to(view.last_term, view.last_index)
+        self._belief: Belief | None = None
+        self._lease = Lease(host.config)
+        self.timer = ElectionTimer(host.config, node, self._change)
+        rules.reads.waiting[host.id].clear()
+
+    def observe(self, event: events.Event, view: View, appended: Entries | None) -> Belief | None:
+        """Check the node after an event. Returns its belief if that is new, for the spec to judge."""
+        n, rules = event.host, self._rules
+        before, self._view = self._view, view
+        message = event.message if type(event) is events.Deliver else None
+        if message is not None:
+            rules.beliefs.receive(message, view)
+        if self._config.dynamic_members:
+            self._follow_members(event, before, appended)
+        if self._config.lease_ticks and event.now is not None:
+            self._lease.observe(event.now, before, view)
+        self.timer.observe(event)
+        stands = view.current_term > before.current_term and view.role is Role.CANDIDATE
+        if stands and self._config.pre_vote and type(message) is not TimeoutNow:
+            rules.beliefs.check_pre_votes(n, view.current_term, self._change.members)
+        if type(event) is events.Read:
+            rules.reads.arrive(n, event.context)
+        elif type(message) is ReadRequest:
+            rules.reads.arrive(n, message.context)
+        if view.role is Role.LEADER:
+            self._follow_reads(event)
+            if type(event) in _WRITES and view == before:
+                return None  # the next event shows the same beliefs, and half of all are writes
+        last, self._belief = self._belief, rules.beliefs.read(n, self._node)
+        return None if self._belief == last else self._belief
+
+    def _follow_members(self, event: events.Event, before: View, appended: Entries | None) -> None:
+        changes = self._rules.changes
+        if appended is not None:
+            changes.append(event.host, before, appended)
+        change = changes.up_to(self._view.last_term, self._view.last_index)
+        if change is not self._change:
+            self._change = change
+            self.timer.use(change)
+        changes.check_used(event.host, change.members)
+        if type(event) in (events.FinishWrite, events.Compact, events.Restart):
+            changes.check_applied(event.host)
+
+    def _follow_reads(self, event: events.Event) -> None:
+        reads, view = self._rules.reads, self._view
+        reads.highest_commit = max(reads.highest_commit, view.commit_index)
+        if reads.waiting[event.host]:
+            left = -inf if event.now is None else self._lease.left(event.now, view)
+            reads.note_leader(event.host, view, self._change.members, left)
