@@ -16,12 +16,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from itertools import chain, islice
+from operator import length_hint
 from typing import Any
 
 from impl.runtime.machine import values
 
 PART_BYTES = 1 << 20
-_CONTAINERS = (list, tuple, dict, set, frozenset)
+_CONTAINERS = frozenset({list, tuple, dict, set, frozenset})
 _AT_ONCE = 4096
 
 
@@ -68,6 +69,8 @@ def _items(container: Any) -> Iterator[object]:
 def is_small(level: list[Any], limit: int) -> bool:
     """Whether some values have at most about this many bytes. The limit also bounds the work."""
     for _ in range(values.MAX_DEPTH):
+        if values.SCALARS.issuperset(map(type, level)):
+            return sum(map(length_hint, level)) <= limit
         containers = [item for item in level if type(item) in _CONTAINERS]
         limit -= sum([len(item) for item in level if type(item) in (str, bytes)])
         limit -= 16 * sum(map(len, containers))

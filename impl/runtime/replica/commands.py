@@ -142,13 +142,17 @@ class Commands:
         self._proposed_bytes -= batch.size
         return batch.calls
 
-    def tick(self, obstacle: Callable[[], str]) -> None:
-        """Notice lost batches and timeouts. A timer for each call would cost more than the call."""
+    def notice_loss(self) -> None:
+        """Repeat the batches if no result has come for too long."""
         now = monotonic()
         is_late = now > self._progress_at + self._patience * min(1 + self._repeats, 4)
         if self._proposed and is_late and not self.must_repeat:
             self.must_repeat = True
             self._repeats += 1
+
+    def tick(self, obstacle: Callable[[], str]) -> None:
+        """Notice timeouts. A timer for each call would cost more than the call."""
+        now = monotonic()
         if now >= self._sweep_at:
             self._sweep_at = now + self._patience
             if len(self):

@@ -166,14 +166,18 @@ class Driver:
 
     async def _keep_time(self) -> None:
         tick = self.settings.election_timeout / ELECTION_TICKS
+        due = self._loop.time() + tick
         while True:
-            began = self._loop.time()
-            await asyncio.sleep(tick)
-            # A busy leader still owes its heartbeat. Other late ticks are not made up for: after
-            # a pause, a node should read its messages before it suspects anyone.
-            most = HEARTBEAT_TICKS if self.node.role is Role.LEADER else 1
-            for _ in range(min(most, max(1, int((self._loop.time() - began) / tick)))):
+            await asyncio.sleep(due - self._loop.time())
+            # A busy node makes up for late ticks, but only for a few: after a pause, it should
+            # read its messages before it suspects anyone.
+            now = self._loop.time()
+            due = max(due, now - HEARTBEAT_TICKS * tick)
+            while due <= now:
+                due += tick
                 self._happen(events.Tick(self.id))
+            if self.node.role is not Role.LEADER:  # a leader's batches are in its own log
+                self.commands.notice_loss()
             self.commands.tick(self.obstacle)
             self.reads.tick(self.obstacle)
             self.peers.want(self.node.members.nodes)

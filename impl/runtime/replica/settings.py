@@ -77,8 +77,8 @@ class Settings:
         if not isinstance(self.folder, str | PathLike) or not self.folder:
             raise TypeError(f'folder must be a path, like "data/1"; got {self.folder!r}')
         check_seconds("timeout", self.timeout)
-        if math.isinf(check_seconds("election_timeout", self.election_timeout)):
-            raise ValueError("election_timeout must be finite")
+        if not 0.01 <= check_seconds("election_timeout", self.election_timeout) < math.inf:
+            raise ValueError("election_timeout must be finite, and at least 0.01 seconds")
         if self.on_leader_change is not None:
             check_function("on_leader_change", self.on_leader_change)
         endpoints = Endpoints(self.tls, self.insecure)

@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from impl.raft.messages import AppendEntries, Proposal
+from impl.raft.messages import AppendEntries, Proposal, ReadRequest
 from impl.runtime.machine import values
 from impl.runtime.machine.sessions import Batch, Sessions
 from ionian import BlockingReplica, CommandFailed, NotApplied, OutcomeUnknown, Overloaded, Replica, ResultLost, Stopped
@@ -75,6 +75,35 @@ async def leader_and_deaf_learner(cluster, **options):
             message.entries.terms = message.entries.commands = []
 
     cluster.drop(4, strip)
+
+
+@with_cluster
+async def test_a_lost_proposal_and_a_lost_read_are_repeated(cluster):
+    await leader_and_deaf_learner(cluster)
+    cluster.drop(4, lambda _: False)
+    to_lose = {Proposal: True, ReadRequest: True}
+    cluster.drop(1, lambda message: to_lose.pop(type(message), False))
+    first = asyncio.create_task(cluster[4].submit("first"))
+    await until(lambda: Proposal not in to_lose)
+    assert (await cluster[4].submit("second"), await first) == (2, 1)
+    assert await cluster[4].read(items) == ["first", "second"]
+    assert not to_lose
+
+
+@with_cluster
+async def test_a_leader_that_is_cut_off_neither_reads_nor_acknowledges(cluster):
+    await cluster.start(1, 2, 3)
+    await cluster[1].submit("before")
+    old = await cluster.leader()
+    for n in cluster:
+        cluster.drop(n, lambda message: old in (message.sender, message.receiver))
+    calls = [asyncio.create_task(call) for call in (cluster[old].submit("waits"), cluster[old].read(items))]
+    assert await cluster[old % 3 + 1].submit("overtakes") == 2
+    assert not any(call.done() for call in calls)
+    for n in cluster:
+        cluster.drop(n, lambda _: False)
+    assert await calls[0] == 3
+    assert "overtakes" in await calls[1]
 
 
 @with_cluster

@@ -4,6 +4,8 @@ import shutil
 
 import pytest
 
+from impl.host.events import Tick
+from impl.runtime.roster import Roster
 from ionian import DamagedFile, DiskError, NotApplied, OutcomeUnknown, ReplicaError, WrongFolder
 from tests.impl.runtime.clusters import files_in, items, until, with_cluster
 
@@ -63,16 +65,17 @@ async def test_one_node_grows_and_a_stuck_change_is_called_off(cluster):
 @with_cluster
 async def test_a_leader_hands_over_when_it_closes(cluster):
     heard = []
-    await cluster.start(2, 3, election_timeout=10_000, on_leader_change=heard.append)  # they never stand
+    cluster.options["election_timeout"] = 10_000  # no node stands by itself
+    await cluster.start(2, 3, on_leader_change=heard.append)
     await cluster.start(1)
+    await until(lambda: not any(replica.status().unreachable for replica in cluster.values()))
+    while cluster[1].status().role == "follower":
+        cluster[1]._driver._happen(Tick(1))
     await cluster[1].submit(1)
-    await cluster.agreed()
-    await cluster.leader()
-    cluster[1]._settings.election_timeout = 100
+    await until(lambda: heard == [1, 1])
     await cluster.pop(1).close()
     leader = await cluster.leader()
     await until(lambda: heard.count(leader) == 2)
-    assert heard[0] == 1
 
 
 @pytest.mark.parametrize("join", [False, True])
@@ -103,6 +106,16 @@ async def test_the_folder_of_a_cluster_with_the_same_settings_is_refused(cluster
     await cluster[1].submit("new cluster")
     await is_refused(cluster, 3, "another cluster")
     assert await cluster.agreed() == ["new cluster"]
+
+
+def test_an_id_that_two_folders_have_used_splits_no_cluster():
+    def roster(node, folders):
+        return Roster("", (1, 2, 3), "", node, 1, folders, {})
+
+    first, second = roster(1, {1: "a", 2: "b", 4: "x"}), roster(2, {1: "a", 2: "b", 4: "y"})
+    assert not first.objection(second)
+    assert all(first.merged(second).objection(roster(4, {4: folder})) for folder in "xy")
+    assert "two clusters" in first.objection(roster(3, {2: "wiped", 3: "c"}))
 
 
 @with_cluster

@@ -1,5 +1,6 @@
 """A real replica loses power before each write, sync and rename, or that call fails."""
 
+import asyncio
 from contextlib import ExitStack, suppress
 from random import Random
 
@@ -35,11 +36,12 @@ async def lone_node_loses_power(cluster, patch):
     for _ in range(2):
         replica = await cluster.start(1, members=None, snapshot_bytes=2000)
         first = replica.status().snapshot_index
-        for number in range(7):
+        after_snapshot = 0
+        while after_snapshot < 2:
             answered.append(await replica.submit(command(len(answered))))
             power.note("an answer")
-            if number == 5:
-                await until(lambda replica=replica, first=first: replica.status().snapshot_index > first)
+            after_snapshot += replica.status().snapshot_index > first
+            await asyncio.sleep(0.01)
         await cluster.kill(1)
     for left, moment in outcomes(power):
         replica = await cluster.start(1, members=None, folder=fill(cluster.folder("left"), left))
