@@ -37,6 +37,7 @@ if TYPE_CHECKING:
     from impl.runtime.network.endpoints import TLS as TLS
     from impl.runtime.replica.blocking import BlockingReplica as BlockingReplica
     from impl.runtime.replica.replica import Replica as Replica
+    from impl.runtime.replica.salvaging import salvage as salvage
     from impl.runtime.replica.status import Status as Status
     from impl.runtime.testing.simulated import assert_replicates as assert_replicates
     from ionian.report.testing import assert_holds as assert_holds
@@ -76,6 +77,7 @@ _RUNTIME = {
     "TLS": "impl.runtime.network.endpoints",
     "BlockingReplica": "impl.runtime.replica.blocking",
     "Replica": "impl.runtime.replica.replica",
+    "salvage": "impl.runtime.replica.salvaging",
     "Status": "impl.runtime.replica.status",
     "assert_replicates": "impl.runtime.testing.simulated",
 }

@@ -7,6 +7,7 @@ import logging
 from collections.abc import Callable, Coroutine
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from contextvars import copy_context
 from typing import TypeVar
 
 T = TypeVar("T")
@@ -52,8 +53,15 @@ async def in_thread(work: Callable[[], T]) -> T:
 
     A cancelled call still waits for the work, so its caller can safely close what the work uses.
     """
+
+    def guarded() -> T:
+        try:
+            return work()
+        except StopIteration as error:  # a future cannot hold it, and would never end
+            raise RuntimeError("a call raised StopIteration") from error
+
     executor = ThreadPoolExecutor(1, "ionian-work")
-    done = asyncio.wrap_future(executor.submit(work))
+    done = asyncio.wrap_future(executor.submit(copy_context().run, guarded))
     executor.shutdown(wait=False)
     try:
         return await asyncio.shield(done)

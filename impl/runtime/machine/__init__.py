@@ -1,6 +1,6 @@
 """The user's object, between the log and its callers.
 
 - `values.py`: the bytes of commands, results and states. `parts.py`: those of a large state.
-- `sessions.py`: applies each command once.
+- `sessions.py`: applies each command once. `claims.py`: refuses an object that was used before.
 - `applier.py`: gives commands, reads and snapshots their turns, and keeps the event loop free.
 """

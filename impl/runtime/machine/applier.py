@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 from collections import deque
 from collections.abc import Callable, Iterator
+from contextvars import copy_context
 from functools import partial
 from time import monotonic
 
@@ -35,6 +36,8 @@ class Applier:
         self._steps: Iterator[None] | None = None
         self._lent = False
         """Whether a thread has the object."""
+        self._context = copy_context()
+        """Else `apply` would get the context of whoever woke the loop: its `decimal` precision."""
 
     def add(self, entry: bytes) -> None:
         """Queue a committed entry."""
@@ -55,7 +58,7 @@ class Applier:
 
         async def take_turn() -> None:
             await turn
-            await in_thread(work)
+            await in_thread(partial(self._context.copy().run, work))
 
         task = self._tasks.spawn(take_turn(), vital=vital)
         self.then(partial(self._hand_over, turn, task, vital))
@@ -78,8 +81,11 @@ class Applier:
             if self._lent or not self._queue:
                 return
             self._steps = self._work()
+        self._context.run(self._run_slice, self._steps)
+
+    def _run_slice(self, steps: Iterator[None]) -> None:
         end = monotonic() + _SLICE
-        for _ in self._steps:
+        for _ in steps:
             if monotonic() > end:
                 self._wake()
                 return

@@ -9,6 +9,8 @@ the entries, and get a snapshot instead.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from copy import deepcopy
 from dataclasses import dataclass
 from typing import Any, Protocol
 
@@ -97,7 +99,7 @@ class Sessions:
             except MemoryError:
                 raise  # other nodes may have more memory, so this one must not go on
             except Exception as error:
-                text = f"apply raised {error!a:.1000}"
+                text = f"apply raised {_described(error)}"
                 kept.append(text)
                 result = Failure(CommandFailed(text))
                 result.error.__cause__ = error
@@ -145,11 +147,20 @@ class Sessions:
 
 
 def copied(result: object) -> object:
-    """A copy that later commands cannot change; the result itself if it cannot be encoded."""
-    try:
+    """A copy that later commands cannot change; the result itself if it cannot be copied."""
+    with suppress(TypeError, ValueError):
         return values.decode(values.encode(result))
-    except (TypeError, ValueError):
-        return result
+    if type(result) is not object:  # a sentinel is known by its identity
+        with suppress(Exception):
+            return deepcopy(result)
+    return result
+
+
+def _described(error: Exception) -> str:
+    try:
+        return f"{error!a:.1000}"
+    except Exception:  # it would stop every node, again at each start
+        return type(error).__name__
 
 
 def _kept(result: object) -> bytes:

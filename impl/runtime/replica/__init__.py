@@ -4,6 +4,7 @@
 
 - `replica.py`, `blocking.py`: what users call. `settings.py`, `status.py`: what goes in and out.
 - `opening.py`: the start from a folder, a backup or a running cluster.
+- `salvaging.py`: a backup from the folder of a stopped node.
 - `driver.py`: the host's events, and the order of writing, sending and applying.
 - `commands.py`, `reads.py`: the calls that wait. `changes.py`: members and leadership.
 - `compaction.py`: takes and restores snapshots. `transfers.py`: sends and receives them.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import os
 from collections.abc import Awaitable, Callable, Mapping
 from concurrent.futures import Future
 from contextlib import closing, suppress
@@ -33,6 +34,7 @@ class BlockingReplica(Generic[M]):
     ) -> None:
         self._replica = Replica(machine, folder=folder, id=id, members=members, **options)
         self._thread = Thread(target=self._run, name=f"ionian-replica-{id}", daemon=True)
+        self._process: int | None = None
         self._lock = Lock()
         self._loop: asyncio.AbstractEventLoop | None = None
         """None unless calls are accepted. It changes under the lock."""
@@ -51,6 +53,7 @@ class BlockingReplica(Generic[M]):
         with self._lock:
             if self._new_loop.done():
                 raise RuntimeError("a replica starts only once; make a new one, with a new object")
+            self._process = os.getpid()
             self._thread.start()
             self._loop = self._new_loop.result()
         try:
@@ -142,6 +145,8 @@ class BlockingReplica(Generic[M]):
         async def call() -> T:
             return await method()
 
+        if self._process not in (None, os.getpid()):
+            raise RuntimeError("the replica runs in the parent process; start it after the fork")
         self._check_thread()
         with self._lock:
             if self._loop is None:

@@ -86,12 +86,15 @@ async def _insist(
 async def change_members(driver: Driver, wish: Wish, deadline: float) -> None:
     """Return when the wish is fulfilled and committed."""
     host = driver.host
+    stranded: tuple[int, ...] = ()
 
     def request() -> Change | None:
+        nonlocal stranded
         if not wish.may_begin(host.applied_members):
             return None
         goal = wish.goal(host.applied_members)
-        return Change(host.applied_index, goal.voters, goal.learners)
+        stranded = goal.voters if _would_strand(driver, goal) else ()
+        return None if stranded else Change(host.applied_index, goal.voters, goal.learners)
 
     def is_done() -> bool:
         return wish.goal(host.applied_members) == host.applied_members
@@ -104,7 +107,18 @@ async def change_members(driver: Driver, wish: Wish, deadline: float) -> None:
             fix = f"start it with join=True, or call remove_member({node})"
             kind = OutcomeUnknown if node == wish.voter else type(error)
             raise kind(f"{error}; a change waits for node {node} to catch up: {fix}") from None
+        if stranded:
+            why = f"no majority of {stranded} runs, so the change would stop the cluster"
+            raise type(error)(f"{error}; {why}: first remove the nodes that are down") from None
         raise
+
+
+def _would_strand(driver: Driver, goal: Members) -> bool:
+    """Whether too few of the next voters run. Such a change can neither end nor be called off."""
+    present = set(driver.host.applied_members.voters)
+    staying = present.intersection(goal.voters)  # Raft itself waits for the new ones
+    down = [node for node in staying - {driver.id} if driver.peers.problem(node)]
+    return staying != present and 2 * len(down) >= len(goal.voters)
 
 
 async def transfer_leadership(driver: Driver, target: int, deadline: float) -> None:

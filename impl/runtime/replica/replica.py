@@ -6,21 +6,21 @@ import asyncio
 from collections.abc import Callable, Mapping
 from contextlib import ExitStack
 from functools import partial
-from pathlib import Path
 from threading import get_ident
 from time import monotonic
 from typing import Any, Generic, Self, TypeVar, Unpack
 
 from msgspec.structs import replace
 
-from impl.runtime.errors import Stopped
-from impl.runtime.machine import parts, values
+from impl.runtime.errors import NotApplied, Stopped
+from impl.runtime.machine import claims, parts, values
 from impl.runtime.machine.sessions import StateMachine
 from impl.runtime.replica import changes, settings
 from impl.runtime.replica.changes import Wish
 from impl.runtime.replica.compaction import write_backup
 from impl.runtime.replica.driver import Driver
 from impl.runtime.replica.opening import open_log
+from impl.runtime.replica.salvaging import backup_path
 from impl.runtime.replica.settings import AnyPath, Options, Settings
 from impl.runtime.replica.status import Status, status_of
 from impl.runtime.tasks import in_thread
@@ -61,6 +61,7 @@ class Replica(Generic[M]):
         self._driver: Driver | None = None
         self._thread: int | None = None
         self._is_closing = False
+        self._last_index_at_start = 0
 
     async def __aenter__(self) -> Self:
         await self.start()
@@ -79,10 +80,21 @@ class Replica(Generic[M]):
         if self._thread is not None:
             raise RuntimeError("a replica starts only once; make a new one, with a new object")
         self._thread = get_ident()
+        claims.claim(self._machine)
+        try:
+            await self._open()
+        except BaseException:
+            driver = self._driver
+            if driver is None or not (driver.applier.applied_bytes or driver.applier.queued_bytes):
+                claims.release(self._machine)
+            raise
+
+    async def _open(self) -> None:
         await in_thread(self._try_snapshot)
         opened = ExitStack()
         try:
             log = await open_log(self._settings, opened)
+            self._last_index_at_start = log.storage.last_index()
             driver = self._driver = Driver(self._machine, self._settings, log, opened)
         except BaseException:
             opened.close()
@@ -164,9 +176,11 @@ class Replica(Generic[M]):
     ) -> None:
         """Write the state that a `read` would see to a file, for `from_backup`."""
         driver = self._running()
-        path = Path(file).resolve()
-        if path.is_dir() or path.parent == driver.log.folder.path.resolve():
-            raise ValueError(f"cannot back up to {file}; name a file outside the replica's folder")
+        path = backup_path(file, driver.log.folder.path)
+        stored = min(self._last_index_at_start, driver.node.log.last_index)
+        if stale and driver.host.applied_index < stored:
+            fix = "wait for a leader, or stop the node and call ionian.salvage"
+            raise NotApplied(f"node {driver.id} has not applied its log since its start; {fix}")
         await self.read(lambda _: None, timeout=timeout, stale=stale)
         writing = driver.applier.lend(
             partial(write_backup, driver.applier.sessions, path), vital=False
@@ -231,6 +245,9 @@ class Replica(Generic[M]):
         if old == new:
             raise ValueError(f"id {old} belongs to its folder for ever; give the new node a new id")
         self._check_known(driver, old)
+        if {old, new} <= set(driver.host.applied_members.voters):
+            fix = f"name a new node, or call remove_member({old})"
+            raise ValueError(f"node {new} is a voter already; {fix}")
         self._introduce(driver, new, address, leaving=old)
         await changes.change_members(driver, Wish(voter=new, gone=old), deadline)
 

@@ -1,0 +1,22 @@
+"""Each object serves one start of one replica. A second start would apply the log to it again."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from weakref import WeakValueDictionary
+
+_claimed: WeakValueDictionary[int, object] = WeakValueDictionary()
+
+
+def claim(machine: object) -> None:
+    """Raise ValueError if a replica has used the object. One with `__slots__` may go unnoticed."""
+    if id(machine) in _claimed:
+        problem = "a replica has used this object already, so commands would be applied twice"
+        raise ValueError(f"{problem}; pass a new {type(machine).__name__}")
+    with suppress(TypeError):
+        _claimed[id(machine)] = machine
+
+
+def release(machine: object) -> None:
+    """A start has failed before it changed the object."""
+    _claimed.pop(id(machine), None)
