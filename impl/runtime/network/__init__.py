@@ -7,5 +7,5 @@ A peer whose greeting was accepted is trusted to follow Raft.
 
 - `frames.py`: what is sent. `connection.py`: the bytes around it, and the limits.
 - `endpoints.py`: addresses and TLS. `admission.py`: which peers are accepted.
-- `peers.py`: listening, dialing and dialing again.
+- `listener.py`: incoming sockets. `peers.py`: greeting, dialing and dialing again.
 """

@@ -37,15 +37,14 @@ class BadPeer(ConnectionError):
 
 
 class Connection(asyncio.BufferedProtocol):
-    """Sends and receives frames. Every failure is an OSError. `made` is called once it is open."""
+    """Sends and receives frames. Every failure is an OSError."""
 
     _transport: asyncio.Transport
 
-    def __init__(self, made: Callable[[Connection], None] | None = None) -> None:
+    def __init__(self) -> None:
         self.limit = MAX_GREETING
         """The largest frame that is accepted now."""
         self.remote = ""
-        self._made = made
         self._chunk = memoryview(bytearray(1 << 16))
         self._buffer = bytearray()
         self._has_preamble = False
@@ -133,12 +132,11 @@ class Connection(asyncio.BufferedProtocol):
         with suppress(OSError):
             tcp = transport.get_extra_info("socket")
             tcp.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+            tcp.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             for name, value in _TCP_OPTIONS.items():
                 if hasattr(socket, name):
                     tcp.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)
         self._transport.write(_PREAMBLE)
-        if self._made is not None:
-            self._made(self)
 
     def get_buffer(self, sizehint: int) -> memoryview:
         """Where the next bytes go."""

@@ -5,12 +5,11 @@ from __future__ import annotations
 import asyncio
 import ipaddress
 import re
+import socket
 import ssl
-from collections.abc import Callable
 from dataclasses import dataclass
 from os import PathLike
 
-from impl.runtime.errors import ReplicaError
 from impl.runtime.network.connection import BadPeer, Connection
 
 _ADDRESS = re.compile(r"(?:\[([\w:.%]+)\]|([\w.-]{1,253})):(\d{1,5})", re.ASCII)
@@ -27,7 +26,7 @@ class TLS:
 
 
 class Endpoints:
-    """Listens and dials: with TLS, or else on loopback alone, unless it is `insecure`."""
+    """Accepts and dials: with TLS, or else on loopback alone, unless it is `insecure`."""
 
     def __init__(self, tls: TLS | None, insecure: bool) -> None:
         if not isinstance(tls, TLS | None):
@@ -49,19 +48,13 @@ class Endpoints:
             raise ValueError(f"{address} is not on loopback; {fix}")
         return host, int(found[3])
 
-    async def listen(
-        self, address: str, accept: Callable[[Connection], None], timeout: float
-    ) -> asyncio.Server:
-        """Accept connections at an address. The timeout is for TLS handshakes."""
-        try:
-            return await asyncio.get_running_loop().create_server(
-                lambda: Connection(accept),
-                *self.parse(address),
-                ssl=self._server,
-                ssl_handshake_timeout=timeout if self._server else None,
-            )
-        except OSError as error:
-            raise ReplicaError(f"cannot listen on {address}: {error.strerror or error}") from error
+    async def accept(self, accepted: socket.socket, timeout: float) -> Connection:
+        """The connection on an accepted socket. Raises OSError."""
+        connect = asyncio.get_running_loop().connect_accepted_socket
+        own = socket.socket(fileno=accepted.detach())  # from now on, only asyncio may close it
+        async with asyncio.timeout(timeout):
+            _, connection = await connect(Connection, own, ssl=self._server)
+        return connection
 
     async def dial(self, address: str, timeout: float) -> Connection:
         """Connect to an address. Raises OSError."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import socket
 from collections.abc import Awaitable, Callable, Collection, Mapping
 from contextlib import closing, suppress
 from dataclasses import dataclass, field
@@ -14,11 +15,9 @@ from impl.runtime.network.admission import Admission
 from impl.runtime.network.connection import MAX_FRAME, BadPeer, Connection
 from impl.runtime.network.endpoints import Endpoints
 from impl.runtime.network.frames import Frame, Greeting
+from impl.runtime.network.listener import Listener
 from impl.runtime.roster import DISPUTED
 from impl.runtime.tasks import Tasks, logger
-
-MAX_STRANGERS = 64
-"""Connections that wait for their greeting. One more closes the oldest."""
 
 
 @dataclass(frozen=True)
@@ -61,10 +60,9 @@ class Peers:
         self._receive = receive
         self._receive_snapshot = receive_snapshot
         self._id = admission.roster.node
-        self._server: asyncio.Server | None = None
+        self._listener = Listener(tasks, self._accept)
         self._wanted: Collection[int] = ()
         self._links: dict[int, _Link] = {}
-        self._strangers: list[Connection] = []
         self._accepted: dict[tuple[int, bool], Connection] = {}
         """For each peer, one connection for messages and one for a snapshot."""
         self._quiet_until = 0.0
@@ -72,7 +70,7 @@ class Peers:
     async def start(self, address: str, peers: Collection[int]) -> None:
         """Listen, and give each peer the chance to refuse this node."""
         dialing = self._dialing
-        self._server = await dialing.endpoints.listen(address, self._accept, dialing.patience)
+        await self._listener.start(*dialing.endpoints.parse(address))
         self.want(peers)
         with suppress(TimeoutError):
             async with asyncio.timeout(dialing.patience / 2):
@@ -81,8 +79,7 @@ class Peers:
 
     def close(self) -> None:
         """Stop listening. Each connection ends with its task."""
-        if self._server is not None:
-            self._server.close()
+        self._listener.close()
 
     def address(self, peer: int) -> str:
         """Where a peer is dialed; empty if that is unknown."""
@@ -161,14 +158,15 @@ class Peers:
 
     # --- Listening
 
-    def _accept(self, connection: Connection) -> None:
-        self._strangers.append(connection)
-        if len(self._strangers) > MAX_STRANGERS:
-            self._strangers.pop(0).close()
-        task = self._tasks.spawn(self._serve(connection))
-        task.add_done_callback(lambda _: connection.close())
+    async def _accept(self, accepted: socket.socket) -> None:
+        try:
+            connection = await self._dialing.endpoints.accept(accepted, self._dialing.patience)
+            with closing(connection):
+                await self._serve(connection, accepted)
+        except OSError as error:
+            logger.debug("node %d: an incoming connection has ended: %r", self._id, error)
 
-    async def _serve(self, connection: Connection) -> None:
+    async def _serve(self, connection: Connection, accepted: socket.socket) -> None:
         try:
             greeting = await connection.receive(Greeting, self._dialing.patience)
             peer = greeting.roster.node
@@ -176,6 +174,7 @@ class Peers:
             if not greeting.roster.founders:  # a new node, which only asks
                 return
             self._admission.admit(greeting)
+            self._listener.trust(accepted)
             self._welcome(connection, peer, greeting.for_snapshot)
             if greeting.for_snapshot:
                 await self._receive_snapshot(peer, connection)
@@ -186,12 +185,8 @@ class Peers:
                 self._quiet_until = monotonic() + self._dialing.patience
                 text = "node %d: closed a connection from %s: %s"
                 logger.warning(text, self._id, connection.remote, error)
-        except OSError as error:
-            logger.debug("node %d: connection from %s: %r", self._id, connection.remote, error)
 
     def _welcome(self, connection: Connection, peer: int, for_snapshot: bool) -> None:
-        if connection in self._strangers:
-            self._strangers.remove(connection)
         connection.limit = MAX_FRAME
         earlier = self._accepted.get((peer, for_snapshot))
         if earlier is not None:

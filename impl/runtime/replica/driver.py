@@ -37,7 +37,7 @@ from impl.runtime.replica.transfers import Transfers
 from impl.runtime.tasks import Tasks, logger
 
 _MAX_UNAPPLIED = 256 << 20
-"""Bytes. A follower whose object is further behind takes no more entries."""
+"""Bytes. A node whose object is further behind takes no more entries or proposals from others."""
 
 
 class Driver:
@@ -214,7 +214,8 @@ class Driver:
 
     def _deliver(self, message: Message) -> None:
         is_behind = self.applier.queued_bytes > _MAX_UNAPPLIED
-        if is_behind and type(message) is AppendEntries and message.entries:
+        has_entries = type(message) is AppendEntries and message.entries.terms
+        if is_behind and (has_entries or type(message) is Proposal):
             return
         try:
             if type(message) is Proposal:

@@ -10,7 +10,7 @@ import pytest
 import trustme
 from msgspec import msgpack
 
-from impl.runtime.network import connection, frames, peers
+from impl.runtime.network import connection, frames, listener
 from impl.runtime.network.connection import Connection
 from impl.runtime.network.endpoints import Endpoints
 from ionian import TLS
@@ -56,10 +56,14 @@ async def test_bad_bytes_close_their_connection_and_nothing_else(cluster):
     assert [path.name for path in cluster.folder(1).iterdir()] == ["raft-log"]
 
 
+@pytest.mark.parametrize("with_tls", [False, True])
 @with_cluster
-async def test_silent_connections_keep_no_member_out(cluster):
+async def test_silent_connections_keep_no_member_out(cluster, with_tls):
+    if with_tls:
+        authority = trustme.CA()
+        cluster.options["tls"] = certified(cluster.folder("tls"), authority, authority)
     await cluster.start(1, members={1: cluster.addresses[1]}, election_timeout=1000)
-    silent = [asyncio.create_task(answer_to(cluster.addresses[1], b"")) for _ in range(peers.MAX_STRANGERS + 5)]
+    silent = [asyncio.create_task(answer_to(cluster.addresses[1], b"")) for _ in range(listener.MAX_STRANGERS + 5)]
     await until(lambda: sum(task.done() for task in silent) == 5)
     await cluster.start(4)
     await until(lambda: 1 not in cluster[4].status().unreachable)
