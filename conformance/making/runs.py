@@ -150,7 +150,7 @@ class Runs:
         if nodes > 1:
             yield from (self.situation(number, seed, nodes) for number in range(len(self.situations)))
         for number, route in enumerate(self.routes):
-            if route.nodes <= nodes and (seed < _SCENARIO_SEEDS or (number + seed) % 3 == 0):
+            if route.nodes <= nodes and (seed == 0 or (number + seed) % 7 == 0):
                 yield self.routed(number, seed, nodes)
         yield self.chaos(seed, nodes)
         if self.draw_features is not None:

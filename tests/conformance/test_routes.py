@@ -58,6 +58,14 @@ def test_the_route_of_a_rule_shows_code_that_lacks_the_rule(rule, mistake):
         assert type(play.replay()[0]).__name__ == "RefinementViolation"
 
 
+def test_routes_lead_the_code_through_changes_and_leases():
+    changed = follow("without: one change at a time")
+    assert any(host.node.members.old_voters for host in changed.hosts.values())
+    leased = follow("without: wait for old leases")
+    assert [leased.role(n) for n in leased.hosts].count("leader") == 2
+    assert "read_by_lease" in {step.action for step in leased.checker.run.steps}
+
+
 def test_messages_of_every_kind_come_back():
     c, random = Cluster(3, election_ticks=3), Random(0)
     chaos = Chaos(c, random, RUNS.situations)

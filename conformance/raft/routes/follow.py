@@ -20,6 +20,8 @@ from conformance.raft.cluster import Cluster
 from impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
 
 FILE = Path(__file__).with_name("routes.json")
+_LEASE = 20
+"""Ticks. It outlasts the elections of a route."""
 _PROBES = 6
 """After so many round trips, a leader has found where a follower's short log agrees."""
 
@@ -35,6 +37,8 @@ class Cue(NamedTuple):
     """The term of this message."""
     last_term: int = 0
     """The term of its last entry; 0 if it has none."""
+    voters: tuple[int, ...] = ()
+    """Those of a new configuration."""
 
 
 class Route(NamedTuple):
@@ -42,6 +46,8 @@ class Route(NamedTuple):
 
     nodes: int
     cues: tuple[Cue, ...]
+    members: bool = False
+    leases: bool = False
 
     @property
     def settings(self) -> Mapping[str, object]:
@@ -51,11 +57,14 @@ class Route(NamedTuple):
             "check_quorum": False,
             "heartbeat_ticks": 1,
             "max_uncommitted_bytes": 1 << 28,
+            **({"spares": 0} if self.members else {}),
+            **({"lease_ticks": _LEASE} if self.leases else {}),
         }
 
     def follow(self, cluster: Cluster, random: Random) -> None:
         """Cause the events that the steps stand for, as far as the nodes go along."""
         driver = _Driver(cluster, self.nodes, random)
+        driver.slow_disks = {cue.node for cue in self.cues if cue.action == "lose_unwritten"}
         for cue in self.cues:
             driver.take(cue)
 
@@ -63,8 +72,10 @@ class Route(NamedTuple):
 def stored_routes() -> dict[str, Route]:
     """The routes that the explorer has found, by their names."""
     routes = {}
-    for name, (nodes, cues) in json.loads(FILE.read_text(encoding="utf-8")).items():
-        routes[name] = Route(nodes, tuple(Cue(*cue) for cue in cues))
+    for name, (nodes, rows, *switches) in json.loads(FILE.read_text(encoding="utf-8")).items():
+        cues = [Cue(*row) for row in rows]
+        cues = [cue._replace(voters=tuple(cue.voters)) for cue in cues]
+        routes[name] = Route(nodes, tuple(cues), *switches)
     return routes
 
 
@@ -72,6 +83,8 @@ class _Driver:
     def __init__(self, cluster: Cluster, nodes: int, random: Random) -> None:
         self.c = cluster
         self._random = random
+        self.slow_disks: set[int] = set()
+        """The nodes that finish no write while they lead."""
         self._doubles = {n: [n] for n in range(1, nodes + 1)}
         self._bystanders: list[int] = []
         for n in [*cluster.hosts][nodes:]:
@@ -79,16 +92,27 @@ class _Driver:
             random.choice([doubled, self._bystanders, self._bystanders]).append(n)
 
     def take(self, cue: Cue) -> None:
-        """Cause the events of a step. Nodes take the other steps by themselves, such as commits."""
+        """Cause the events of a step. Nodes take the other steps by themselves, such as a win."""
         c, n = self.c, cue.node
         match cue.action:
             case "timeout":
                 c.stand(n)
-            case "restart":
+            case "restart" | "lose_unwritten":
                 reboot(c, n)
+            case "change_members":
+                voters = [double for voter in cue.voters for double in self._doubles[voter]]
+                c.change_members(n, tuple(sorted(voters)))
+            case "begin_read" | "read_by_lease":
+                c.read(n)
+            case "confirm_read":
+                term = c.hosts[n].disk.storage.hard_state().current_term
+                self._carry(AppendEntries, n, cue.peer, term)
+                self._carry(AppendReply, cue.peer, n, term)
+            case "expire_lease":
+                c.pause(2 * _LEASE)
             case "client_request":
                 propose_many(c, n, self._random.randint(1, 3))
-            case "append_entries" if c.role(n) == "leader":
+            case "append_entries" | "advance_commit" if c.role(n) == "leader":
                 c.tick(n)
             case "handle_request_vote":
                 for voter in self._doubles[n] + self._bystanders:
@@ -102,7 +126,12 @@ class _Driver:
             case "handle_append_reply":
                 for follower in self._doubles[cue.peer]:
                     self._carry(AppendReply, follower, n, cue.term)
-        c.work(n)
+        self._work(n)
+
+    def _work(self, n: int) -> None:
+        self.c.begin(n)
+        if n not in self.slow_disks or self.c.role(n) != "leader":
+            self.c.finish(n)
 
     def _replicate(self, cue: Cue, follower: int) -> None:
         """Leader and follower talk until the follower has all entries up to the step's last term."""
@@ -127,4 +156,4 @@ class _Driver:
                 self.c.deliver(sender, receiver, position)
             else:
                 position += 1
-        self.c.work(receiver)
+        self._work(receiver)

@@ -12,6 +12,7 @@ from conformance.raft.routes.goals import Goals
 from model_check.behaviour.trace import Trace
 from model_check.explore.check import check
 from model_check.explore.rule_removal import Experiment, experiments_for, run_experiment
+from spec.deployed_raft import DeployedRaft
 from spec.language import Protocol, Scope, Step
 from spec.raft import AppendEntries, AppendReply, Raft, RequestVote, VoteReply
 
@@ -30,6 +31,9 @@ def searches() -> dict[str, Callable[[], Trace | None]]:
     found: dict[str, Callable[[], Trace | None]] = {}
     for experiment in experiments_for(Raft):
         found[f"without: {experiment.rule}"] = partial(_counterexample, Raft, experiment)
+    for experiment in experiments_for(DeployedRaft):
+        search = partial(_counterexample, DeployedRaft, experiment)
+        found.setdefault(f"without: {experiment.rule}", search)
     for goal in _GOALS:
         found[goal.replace("_", " ")] = partial(_way_to, goal)
     return found
@@ -39,7 +43,9 @@ def find(name: str) -> Route:
     """Search for one route."""
     trace = searches()[name]()
     assert trace is not None, f"the scope is large enough for: {name}"
-    return Route(trace.origin.scope.sizes["node"], tuple(_cue(step) for step, _ in trace.steps))
+    sizes = trace.origin.scope.sizes
+    cues = tuple(_cue(step) for step, _ in trace.steps)
+    return Route(sizes["node"], cues, bool(sizes.get("members")), bool(sizes.get("leases")))
 
 
 def _counterexample(spec: type[Protocol], experiment: Experiment) -> Trace | None:
@@ -54,6 +60,10 @@ def _way_to(goal: str) -> Trace | None:
 def _cue(step: Step) -> Cue:
     arguments = dict(step.arguments)
     cue = Cue(step.action, _number(arguments["n"]))
+    if "p" in arguments:
+        return cue._replace(peer=_number(arguments["p"]))
+    if "voters" in arguments:
+        return cue._replace(voters=tuple(sorted(map(_number, arguments["voters"]))))
     match arguments.get("m"):
         case RequestVote(term=term, candidate=peer) | VoteReply(term=term, voter=peer) | AppendReply(term=term, follower=peer):
             return cue._replace(peer=_number(peer), term=int(term))
