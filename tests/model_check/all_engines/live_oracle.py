@@ -6,11 +6,12 @@ The generator says which names are actions and properties. Python says what they
 from __future__ import annotations
 
 import itertools
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import networkx
 
 from spec.language import Map, NotEnabled, Seq, quorums, subsets
+from spec.language.context import activate, active
 from spec.language.errors import LeavesScope
 from spec.language.values import ChannelSlot, Undefined, sort_key
 
@@ -141,6 +142,7 @@ class Oracle:
 
     def refutes_mapping(self, graph, name, abstract: Oracle) -> bool:
         images = [tuple(sorted(self.value(name, state).items())) for state in graph.states]
+        activate(replace(active(), without=frozenset()))  # the abstract protocol keeps all its rules
         allowed = {None: set(abstract.initial())}
         for edge in graph.edges:
             before = None if edge.before is None else images[edge.before]
