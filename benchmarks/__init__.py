@@ -8,6 +8,7 @@ Modules:
 - `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for `implementation.py`.
 - `runtime.py`, `replicas.py`: `Replica` in three processes.
 - `throughput.py`: simulation, refinement and traces.
+- `traces.py`: `trace validate` at a large index, and beside an earlier release.
 - `proofs.py`, `guidance.py`, `latency.py`: proofs, guided runs, and the output in docs/simulate-a-cluster.md.
 - `paxos_states.py`: counts the states of Paxos without a search.
 - `page.py`: tables, targets and `--write`.
