@@ -54,4 +54,4 @@ def without_memory() -> Iterator[None]:
 
 def answer(found: Outcome) -> dict[str, Any]:
     """All of an outcome that does not depend on how it was found."""
-    return {name: getattr(found, name) for name in vars(Outcome()) if name not in ("seconds", "compile_seconds", "memory", "fingerprint_bits")}
+    return {name: getattr(found, name) for name in vars(Outcome()) if name not in ("seconds", "compile_seconds", "memory", "fingerprint_bits", "sample")}

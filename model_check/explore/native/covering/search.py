@@ -68,6 +68,7 @@ class CoveringSearch(Engine):
         worker, found = self.workers[0], self.found
         self.code.mark_initial(0, found.cand, found.cand_at, found.marks, found.meta)
         worker.expand(self.parents, 0, 0, self.kept, found)
+        self.code.rehash(worker.table[:0], worker.table)
         worker.collect(found)
         worker.admit(self.parents, self.kept, found)
 

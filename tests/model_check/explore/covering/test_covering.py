@@ -97,12 +97,13 @@ def test_raft_has_the_same_cores_and_witnesses(spec, sizes, eager):
 @pytest.mark.parametrize("without", [(), ("truncate on conflict",)])
 def test_workers_and_buffers_change_nothing(without, monkeypatch):
     protocol = Raft(SMALL, without=without)
-    expected = answer(search.CoveringSearch(protocol, replace(COVER, audit=True)).run())
+    expected = search.CoveringSearch(protocol, replace(COVER, audit=True)).run()
     monkeypatch.setattr(loops, "BLOCK", 400)
     monkeypatch.setattr(loops, "GROWTH", 64)
     monkeypatch.setattr(store.Successors.__init__, "__defaults__", (4,))
     cramped = search.CoveringSearch(protocol, replace(COVER, workers=3, audit=True))
-    assert answer(cramped.run()) == expected
+    assert answer(cramped.run()) == answer(expected)
+    assert cramped.outcome.sample == expected.sample
     assert len(cramped.kept.words) > 64 * 400
 
 

@@ -147,7 +147,8 @@ def test_a_state_takes_16_bytes(tmp_path: Path) -> None:
 def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
     """Every option either is part of a search's identity, or cannot change what the search finds."""
     explore(PAXOS, Options(save=Save(tmp_path), max_depth=3))
-    limits = {"engine", "workers", "max_depth", "max_memory", "max_time", "progress", "save", "unfair", "cover"}  # a saved search goes without covering
+    # A saved search goes without covering.
+    limits = {"engine", "workers", "max_depth", "max_memory", "max_time", "times_preparation", "progress", "save", "unfair", "audit", "cover"}
     assert {f.name for f in fields(Options)} == {*on_disk.DECIDING, "start", *limits}
     later = tuple(after for _, after in PAXOS.successors(PAXOS.initial_states()[0]))
     for name, options in {"deadlock": Options(deadlock=True), "properties": Options(properties=("agreement",)), "first states": Options(start=later)}.items():
