@@ -18,7 +18,7 @@ class DeployedRaftProof(DeployedReads):
         "a read is confirmed by heartbeats that were sent after it arrived",
         "for leases, clocks keep the bound on drift, and a new leader waits lease * (1 + drift) / (1 - drift)",
     )
-    theorems = (
+    theorems = (  # type: ignore[assignment]  # a longer tuple than that of RaftProof
         "term_logs_match_committed",
         "known_entries_are_in_term_logs",
         "later_leaders_agree",

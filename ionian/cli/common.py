@@ -27,6 +27,7 @@ from model_check.explore.check import ENGINES
 from spec.language import IonianError, Protocol, Scope, ScopeError, ir
 from spec.language.context import QuorumSystem
 from spec.language.errors import did_you_mean
+from spec.language.switches import switches_for
 from spec.quorums import explicit, majorities, weighted
 
 # With larger sorts, the sets of members and quorums alone do not fit in memory.
@@ -113,8 +114,18 @@ class SpecCommand(click.Command):
         names = {str(p.name) for p in ctx.meta["scope_options"]}
         sizes = {n.removeprefix("scope_"): ctx.params.pop(n) for n in names}
         ctx.params["protocol"] = build(ctx.params.pop("spec"), sizes, ctx.params.pop("without"), ctx.params.pop("quorum_texts"))
+        _refuse_idle_rules(ctx.params["protocol"])
         with blaming_set_order(ctx.params["protocol"]):
             return super().invoke(ctx)
+
+
+def _refuse_idle_rules(protocol: Protocol) -> None:
+    """A search without a rule says nothing about the rule if its part of the spec is switched off."""
+    for rule in sorted(protocol.without):
+        if needed := switches_for(type(protocol).ir, rule, protocol.scope):
+            options = " ".join(f"{scope_option(name)} 1" for name in needed)
+            command = f"ionian break {Origin.of(protocol).spec} --rule {rule}"
+            raise ScopeError(f"--without {rule}: this part of the spec is switched off; add {options}, or run: {command}")
 
 
 def scope_options(protocol: type[Protocol]) -> list[click.Option]:

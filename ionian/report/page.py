@@ -21,7 +21,7 @@ from model_check.behaviour.wording import first_line
 from model_check.explore.refine import refused_images
 from spec.language import Protocol, State, ir
 from spec.language.types import RecordType, SetType
-from spec.language.values import SparseMap, Map, show, sort_key
+from spec.language.values import Map, SparseMap, show, sort_key
 
 _TEMPLATE, _STYLE = Path(__file__).with_name("page.html"), Path(__file__).with_name("style.css")
 

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from ionian.cli.main import run
 from model_check.behaviour.trace import Origin, Trace, first_wrong_step
 from model_check.explore.fewer_actions import without_needless_steps
 from model_check.explore.rule_removal import EXPERIMENTS, run_experiment
@@ -35,6 +36,11 @@ def test_needless_steps_go():
     short = without_needless_steps(spec, Trace(Origin.of(spec), whole.initial, whole.steps, "leader_completeness"))
     assert (len(whole.steps), len(short.steps)) == (17, 14)
     assert first_wrong_step(spec, short) == ""
+
+
+def test_a_rule_that_is_switched_off_cannot_be_removed(capsys):
+    assert run(["check", "deployed-raft", "--reads", "1", "--without", "wait for old leases"]) == 2
+    assert "switched off; add --leases 1, or run" in " ".join(capsys.readouterr().err.split())
 
 
 @pytest.mark.long
