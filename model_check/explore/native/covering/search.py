@@ -36,6 +36,7 @@ FEWEST_STEPS, MOST_STEPS = 1 << 15, 1 << 18
 FIRST_PARENTS = 16
 FEW_PARENTS = 64
 """A round with fewer parents is not worth waking threads."""
+LOOK_SECONDS = 0.05
 
 
 class CoveringSearch(Engine):
@@ -60,7 +61,7 @@ class CoveringSearch(Engine):
         self.outcome = Outcome(exact=True, witnesses={w.name: None for w in self.program.witnesses})
         self.outcome.levels = self.waiting.levels
         self.compile(self._compile)
-        self.began = self.reported_at = time.perf_counter()
+        self.began = self.reported_at = self.next_look = time.perf_counter()
         self.prepared, self.compiled_before = self.began - began, self.code.compile_seconds
 
     def _compile(self) -> None:
@@ -132,7 +133,8 @@ class CoveringSearch(Engine):
             for worker in self.workers[:here]:
                 work(worker)
         finally:
-            wait(others)
+            if others:
+                wait(others)
         for other in others:
             other.result()
 
@@ -201,6 +203,13 @@ class CoveringSearch(Engine):
 
     def _note_findings(self, depths: Words) -> None:
         """Note the witnesses of a round, and its first violation. A step comes before a state."""
+        if None in self.outcome.witnesses.values():
+            self._note_witnesses(depths)
+        if found := [bad for worker in self.workers if (bad := self.bad(worker.notes))]:
+            where, name = min(found, key=lambda bad: (bad[0], bad[1] in self.program.state_names))
+            self.bad_step = name, int(self.parents[where >> 16]) << 16 | where & 65535
+
+    def _note_witnesses(self, depths: Words) -> None:
         out = self.outcome
         seen = np.bitwise_or.reduce([worker.seen for worker in self.workers])
         for name, reached in zip(out.witnesses, seen, strict=True):
@@ -208,9 +217,6 @@ class CoveringSearch(Engine):
                 out.witnesses[name] = int(depths.max())
         for worker in self.workers:
             worker.seen[:] = seen
-        if found := [bad for worker in self.workers if (bad := self.bad(worker.notes))]:
-            where, name = min(found, key=lambda bad: (bad[0], bad[1] in self.program.state_names))
-            self.bad_step = name, int(self.parents[where >> 16]) << 16 | where & 65535
 
     def _raise_undefined(self) -> None:
         """Raise the error for the first expression without a value. The interpreter words it."""
@@ -239,9 +245,13 @@ class CoveringSearch(Engine):
 
     def _look(self) -> None:
         """Report progress, and end the search at a limit of time or memory."""
-        self._note_costs()
         out, now = self.outcome, time.perf_counter()
-        words = sum(loops.BLOCK + w.larger_table(2 * len(w.own)) for w in self.workers)
+        tables = sum(worker.larger_table(2 * len(worker.own)) for worker in self.workers)
+        if now < self.next_look and not tables:
+            return
+        self.next_look = now + LOOK_SECONDS
+        self._note_costs()
+        words = tables + len(self.workers) * loops.BLOCK
         memory.end_above(self.memory_limit, out.memory + 8 * words)
         end_after(self.options.max_time, out.seconds)
         if self.options.progress and now - self.reported_at > PROGRESS_SECONDS:
