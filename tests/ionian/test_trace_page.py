@@ -75,7 +75,10 @@ def test_one_page_shows_one_trace(tmp_path: Path, lines: list[str], capsys: pyte
     assert "--html shows one trace, got 2 files" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize(("file", "status", "name"), [("crash-1", 0, None), ("bad-ack-plus-one-line289", 1, 'at line 289; skipped: the fields "level", "ts", "caller" and "msg"')])
+@pytest.mark.parametrize(
+    ("file", "status", "name"),
+    [("crash-1", 0, None), ("bad-ack-plus-one-line289", 1, 'at line 289; skipped: the fields "level", "ts", "caller" and "msg"')],
+)
 def test_a_trace_of_etcd_has_a_page(tmp_path: Path, file: str, status: int, name: str | None) -> None:
     """The steps up to the farthest line that some explanation reaches."""
     page = tmp_path / "run.html"
