@@ -121,7 +121,7 @@ def run(arguments: Sequence[str] | None = None) -> int:
         return USAGE_ERROR
     except click.ClickException as error:
         command = error.ctx.command_path if isinstance(error, click.UsageError) and error.ctx else ""
-        return _error(error.format_message() + (f" (see `{command} --help`)" if command else ""))
+        return _error(error.format_message().replace("\n\t", " ") + (f" (see `{command} --help`)" if command else ""))
     except InternalError as error:
         return report_internal_error(error)
     except IonianError as error:
