@@ -214,6 +214,7 @@ class Runs:
         """The run of a guide's next schedule. At its end, the cluster must serve clients in a world, if one is given."""
         schedule = guide.draw()
         cluster = self._start(nodes, schedule.seed, **self._settings(Random(schedule.seed), nodes))
+        covered = Counter([GUIDED])
 
         def go() -> None:
             player, states = Player(cluster), []
@@ -222,9 +223,9 @@ class Runs:
                 states.append(cluster.checker.abstract_state())
             guide.learn(schedule, states)
             if world is not None:
-                cluster.recover(world(Random(len(cluster.moves)), cluster))
+                covered[UNDECIDED] += not cluster.recover(world(Random(len(cluster.moves)), cluster))
 
-        return self._followed(go, cluster.checker, cluster.play, Counter([GUIDED]))
+        return self._followed(go, cluster.checker, cluster.play, covered)
 
     def featured(self, number: int, seed: int, nodes: int) -> Outcome:
         """A run with optional features, in which large actions and single events take turns."""
@@ -246,7 +247,8 @@ class Runs:
                 player.play(action)
                 for _ in range(between):
                     chaos.event()
-            cluster.recover(bare_majority(random, cluster) if number else None)
+            world = bare_majority(random, cluster) if number else None
+            chaos.happened[UNDECIDED] += not cluster.recover(world)
 
         return self._followed(go, cluster.checker, cluster.play, chaos.happened)
 
@@ -255,15 +257,16 @@ class Runs:
         route = self.routes[number]
         random = Random(f"route {number} of {seed}")
         cluster = self._start(nodes, seed, **{**self._settings(random, nodes), **route.settings})
+        covered = Counter([ROUTED])
 
         def go() -> None:
             route.follow(cluster, random)
             player = Player(cluster)
             for action in Guide(self.cluster, nodes, random, cluster.optional_events()).draw().actions[:_AFTER_A_ROUTE]:
                 player.play(action)
-            cluster.recover(bare_majority(random, cluster))
+            covered[UNDECIDED] += not cluster.recover(bare_majority(random, cluster))
 
-        return self._followed(go, cluster.checker, cluster.play, Counter([ROUTED]))
+        return self._followed(go, cluster.checker, cluster.play, covered)
 
     def simulation(self, seed: int, nodes: int) -> Outcome:
         """A run of the simulator, with faults and clients."""

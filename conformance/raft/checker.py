@@ -364,5 +364,7 @@ def _entries(node: Raft, first: int, last: int) -> Entries:
     found = node.log.entries(first, last, 1 << 60)
     while found.last_index < last:
         more = node.log.entries(found.last_index + 1, last, 1 << 60)
+        if not more.terms:
+            raise WrongEvent(f"a log that ends at {node.log.last_index} returns no entry {found.last_index + 1}")
         found = Entries(first, found.terms + more.terms, found.commands + more.commands)
     return found

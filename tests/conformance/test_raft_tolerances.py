@@ -108,3 +108,8 @@ def test_a_commit_index_that_falls_is_no_knowledge_that_comes_later(monkeypatch)
 
     handle_before(monkeypatch, AppendEntries, forget)
     assert "commit_index must not fall" in found()
+
+
+def test_a_log_that_withholds_its_entries_does_not_stop_the_checker(monkeypatch):
+    monkeypatch.setattr("impl.raft.log.Log.entries", lambda _, first, *__: Entries(first, [], []))
+    assert "returns no entry 1" in found()

@@ -5,8 +5,11 @@ from typing import get_args
 
 import pytest
 
+from conformance.judging.progress import bare_majority
 from conformance.making.chaos import Chaos
 from conformance.making.echoes import echo
+from conformance.making.runs import UNDECIDED
+from conformance.making.schedules import Guide
 from conformance.raft import Cluster
 from conformance.raft.routes.follow import stored_routes
 from conformance.raft.routes.search import find, searches
@@ -77,3 +80,10 @@ def test_messages_of_every_kind_come_back():
         c.elect(1)
     again = [effect.message for effect in c.play().effects() if effect.move[0] == "redeliver"]
     assert {*map(type, again)} == {*get_args(Message)}
+
+
+def test_every_kind_of_run_counts_an_undecided_recovery(monkeypatch):
+    monkeypatch.setattr(Cluster, "recover", lambda *_: False)
+    guided = RUNS.guided(Guide(Cluster, 3, Random(0)), 3, bare_majority)
+    for outcome in (guided, RUNS.routed(0, 0, 3), RUNS.featured(0, 0, 3), RUNS.chaos(0, 3, 10)):
+        assert outcome.covered[UNDECIDED] == 1
