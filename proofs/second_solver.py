@@ -22,11 +22,12 @@ from proofs import shipped_proof
 from proofs.study import PROOFS, supports
 from spec.language import IonianError, Protocol
 
-SECONDS = 10.0
+SECONDS = 30.0
 """How long each strategy may think about one query."""
 
-STRATEGIES: tuple[tuple[str, ...], ...] = (("finite-model-find",), (), ("full-saturate-quant",))
-"""cvc5's options, tried in turn until one decides. Instances for the elements of a small model are soon all that a refutation takes."""
+STRATEGIES: tuple[tuple[str, ...], ...] = (("finite-model-find",), (), ("full-saturate-quant",), ("nl-cov",))
+"""cvc5's options, tried in turn until one decides. Instances for the elements of a small model are soon all that a refutation takes.
+The last one is for products of real numbers."""
 
 
 @dataclass(frozen=True)
@@ -75,7 +76,7 @@ def opinions(protocol: type[Protocol], seconds: float = SECONDS) -> Iterator[Opi
                 continue
             began = time.process_time()
             # A strategy that decides a query mostly does so at once.
-            for limit, order, options in product((seconds / 10, seconds), (1, -1), STRATEGIES):
+            for limit, order, options in product((min(1.0, seconds), seconds), (1, -1), STRATEGIES):
                 answer = ask(script(prover, query, known[obligation][path], order), options, limit)
                 if answer != "unknown":
                     break
