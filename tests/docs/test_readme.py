@@ -58,6 +58,8 @@ COMMANDS = {
     'ionian break raft --rule "vote once per term"': Command(),
     "ionian check raft": Command(long=True, quick=" --nodes 2 --terms 1 --index 1", distinct="HOLDS  "),
     "ionian prove raft": Command(long=True),
+    "ionian prove deployed-raft": Command(long=True),
+    "ionian prove any-raft": Command(long=True),
     "ionian refine impl raft": Command(long=True, quick=" --seeds 2", distinct="covered: impl/raft against spec/deployed_raft.py, "),
     "ionian run raft --seconds 1 --trace run.ndjson": Command(),
     "ionian trace validate run.ndjson": Command(),

@@ -225,8 +225,10 @@ def test_explanations_name_the_conjunct_and_its_values(name, conjunct, values):
 
 def test_type_invariant_names_the_variable(monkeypatch):
     """Should an ill-typed store pass the language, CPython's state shows it."""
+    protocol = Mistyped()
+    monkeypatch.setattr("model_check.behaviour.scope_limits.refresh", lambda _: None)
     monkeypatch.setattr(Mistyped, "lose", lose)
-    result = check(Mistyped(), engine="interpreter")
+    result = check(protocol, engine="interpreter")
     assert result.property == TYPE_INVARIANT
     assert result.explanation.conjunct == "level in Level"
     assert result.explanation.values == (("level", "None"),)

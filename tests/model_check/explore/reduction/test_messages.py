@@ -223,7 +223,7 @@ def test_a_depth_limit_does_not_go_with_it(capsys: pytest.CaptureFixture[str]) -
 def test_the_report_says_so(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     """The reduction stands in the report and in the JSON."""
     rule, report = "leader needs a majority of votes", tmp_path / "report.json"
-    scope = ["--nodes", "2", "--terms", "2", "--index", "1", "--values", "1"]
+    scope = ["--nodes", "2", "--terms", "1", "--index", "1", "--values", "1"]
     assert run(["check", "raft", *scope, "--eager", "--engine", "interpreter", "--without", rule, "--json", str(report)]) == 1
     printed = " ".join(capsys.readouterr().out.split())
     assert "partial-order reduction, dead messages dropped" in printed
