@@ -149,4 +149,5 @@ class PartsSearch(Resumable):
 
     def end(self) -> None:
         """Find the links, if there is a counterexample to show."""
+        self.frontier = []  # the parts have taken it over, and its files may be gone
         self.find_links()
