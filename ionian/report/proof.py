@@ -68,7 +68,7 @@ def _print_extent(out: Console, proof: Proof) -> None:
         put(out, f"by arithmetic: {', '.join(facts)}", 0)
     if assumed := assumptions(protocol):
         put(out, f"assumed: {'; '.join(assumed)}", 0)
-    put(out, f"not covered: {', '.join(filter(None, [protocol.leaves_out, 'liveness', 'implementations of this spec']))}", 0)
+    put(out, f"not covered: {', '.join(filter(None, [protocol.leaves_out, 'liveness', 'implementations']))}", 0)
 
 
 def _print_open(out: Console, proof: Proof) -> str:
