@@ -27,6 +27,14 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--refinement-budget", type=int, default=60, metavar="N", help="runs that each refinement test draws (default: 60)")
 
 
+def pytest_collection_modifyitems(config, items):
+    """A plain `pytest` leaves the second tier out. Any choice of tests includes it."""
+    names_no_file = config.args_source is pytest.Config.ArgsSource.TESTPATHS
+    if names_no_file and config.option.markexpr == "not long" and not config.option.keyword:
+        config.hook.pytest_deselected(items=[i for i in items if i.get_closest_marker("slow")])
+        items[:] = [i for i in items if not i.get_closest_marker("slow")]
+
+
 @pytest.fixture
 def load_spec(tmp_path: Path) -> Iterator[Callable[[str], ModuleType]]:
     """Write a spec to a file of its own and import it; its module goes with the test."""

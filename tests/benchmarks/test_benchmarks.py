@@ -36,6 +36,7 @@ def figures(paxos_seconds: float = 0.1, spin_seconds: float = 20.0) -> Found:
     )
 
 
+@pytest.mark.slow
 def test_a_small_run_finds_the_known_counts():
     found = explorers.explore(replace(QUICK[1], repeats=2))
     assert [(e.workers, len(e.seconds)) for e in found] == [(1, 2), (2, 2)]
@@ -47,6 +48,7 @@ def test_a_run_that_fails_is_told_in_one_line():
         explorers.explore(replace(QUICK[0], spec="nosuch"))
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(bool(explorers.spin_missing()), reason="needs spin and gcc")
 @pytest.mark.parametrize("space", QUICK[:2], ids=lambda space: str(space.sizes["ballot"]))
 def test_spin_explores_the_same_space(space):

@@ -17,6 +17,7 @@ def run_of(spec: str, seconds: float, verdict: str = "proved", slowest: float = 
     return Measured(("prove", spec), seconds, {"verdict": verdict, "solver": "z3", "obligations": [{"seconds": slowest}]})
 
 
+@pytest.mark.slow
 def test_a_part_of_a_proof_is_measured() -> None:
     found = proofs.measure("prove", "voting", "--jobs", "1")
     assert (found.spec, found.result["verdict"]) == ("voting", "proved")

@@ -39,6 +39,7 @@ def hide(monkeypatch, hidden):
     monkeypatch.setattr(State, "__getattribute__", attribute)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("mutant", "sentence"), [*zip(BELIEFS_AND_TIMERS, SENTENCES, strict=True)])
 def test_a_mistake_is_named_with_its_rule(mutant, sentence):
     with mutant.in_place():

@@ -18,6 +18,7 @@ from impl.raft.state import State
 from ionian.report.conformance import text
 
 
+@pytest.mark.slow
 @pytest.mark.refinement
 @pytest.mark.parametrize("name", MACHINES)
 def test_every_event_of_a_cluster_is_steps_of_the_spec_or_none(name, budget):

@@ -41,6 +41,7 @@ def test_correct_code_takes_the_steps_of_members_reads_and_leases():
     assert {"bootstrap", "change_members", "answer_read", "read_by_lease"} <= {*total.covered}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("mutant", "sentence"), [*zip(MEMBERS_AND_LEASES, REPORTED, strict=False)])
 def test_a_reported_bug_is_found_by_random_runs(mutant, sentence):
     with mutant.in_place():
@@ -60,6 +61,7 @@ def test_a_sibling_is_found_by_random_runs(mutant):
         assert first_failure() is not None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "factor"), [("wait", 2), ("duration", 0.5)])
 def test_a_more_careful_lease_passes(name, factor):
     change = setting(name, lambda lease, *_: factor * getattr(lease, name))

@@ -19,6 +19,7 @@ QUICK = (
 """These are also part of the default tests."""
 
 
+@pytest.mark.slow
 @pytest.mark.planted
 @pytest.mark.parametrize("mutant", [pytest.param(m, id=f"{m.package}: {m.name}", marks=[] if m.name in QUICK else pytest.mark.long) for m in everyone()])
 def test_a_planted_mistake_is_found(mutant):

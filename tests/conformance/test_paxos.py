@@ -31,6 +31,7 @@ from impl.paxos import weighted
 from impl.paxos.acceptor import Acceptor, AcceptorState
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("nodes", [1, 3, 4, 5])
 @pytest.mark.parametrize("runs", [PAXOS_RUNS, MULTI_PAXOS_RUNS], ids=["paxos", "multi_paxos"])
 def test_seeded_runs_are_explained(runs, nodes):
@@ -98,6 +99,7 @@ def changes(paxos_changes, multi_paxos_changes):
     return pytest.mark.parametrize(("runs", "change"), [pytest.param(*c, id=f"{c[0].name}: {c[1].__name__}") for c in both])
 
 
+@pytest.mark.slow
 @changes(CORRECT_PAXOS, CORRECT_MULTI_PAXOS)
 def test_a_correct_change_passes(runs, change, monkeypatch):
     change(monkeypatch)
@@ -159,6 +161,7 @@ def test_a_command_comes_from_a_client():
         c.calm(4)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("runs", [PAXOS_RUNS, MULTI_PAXOS_RUNS], ids=["paxos", "multi_paxos"])
 def test_the_quorums_are_those_of_the_config(runs):
     """n1 weighs as much as the other three together, and one more is a quorum with it."""

@@ -59,12 +59,14 @@ def disturbed(name: str, nodes: int, seed: int):
     return c
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "nodes"), [("raft", 1), ("raft", 2), ("raft", 3), ("raft", 5), ("paxos", 3), ("multi_paxos", 3), ("multi_paxos", 4)])
 def test_a_correct_cluster_recovers_from_every_run(name, nodes, budget):
     for seed in range(budget // 2):
         disturbed(name, nodes, seed).recover()
 
 
+@pytest.mark.slow
 def test_a_world_leaves_a_quorum_that_can_talk():
     for seed in range(200):
         c = raft.Cluster(nodes=1 + seed % 5)

@@ -61,6 +61,7 @@ def assert_conforms(seeds):
     assert [outcome.failure.error for outcome in outcomes if outcome.failure] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", [(), pytest.param((1, 5), marks=pytest.mark.long)], ids=["few runs", "many runs"])
 @pytest.mark.parametrize("name", REFACTORS)
 def test_a_correct_change_passes(name, seeds):

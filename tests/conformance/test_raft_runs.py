@@ -39,6 +39,7 @@ from spec.deployed_raft import DeployedRaft
 from spec.language.errors import IonianError
 
 
+@pytest.mark.slow
 @pytest.mark.refinement
 @pytest.mark.parametrize("nodes", [1, 2, 3, 5])
 def test_runs_in_which_anything_may_happen_at_any_time(nodes, budget):
@@ -46,6 +47,7 @@ def test_runs_in_which_anything_may_happen_at_any_time(nodes, budget):
         assert RUNS.chaos(seed, nodes).failure is None
 
 
+@pytest.mark.slow
 @pytest.mark.refinement
 @pytest.mark.parametrize("nodes", [3, 5])
 def test_runs_in_simulated_time(nodes, budget):

@@ -70,6 +70,7 @@ def test_a_correct_implementation_passes_any_steps(name):
         assert repetition.cluster.recover()
 
 
+@pytest.mark.slow
 def test_a_long_run_is_shortened_to_the_events_that_matter(monkeypatch):
     """The mistake: in a cluster of four, two copies commit an entry. Two nodes show it: 8 events elect a leader, and 3 commit."""
 

@@ -90,6 +90,7 @@ def test_an_old_append_entries_must_not_truncate_the_log(monkeypatch):
     assert (ROOT / file).read_text().splitlines()[int(line) - 1].strip().startswith("def store(")
 
 
+@pytest.mark.slow
 @pytest.mark.planted
 @pytest.mark.parametrize(
     ("mistake", "reason", "rule"),
@@ -164,6 +165,7 @@ def test_every_sentence_is_for_a_guard_of_a_spec():
 # --- The command
 
 
+@pytest.mark.slow
 def test_an_implementation_that_conforms(capsys, tmp_path):
     assert run(["refine", "impl", "raft", "--seeds", "1", "--nodes", "3", "--json", str(tmp_path / "r.json")]) == 0
     lines = capsys.readouterr().out.splitlines()
@@ -229,6 +231,7 @@ def test_a_syntax_error_in_the_implementation_has_its_place_and_no_traceback(tmp
     assert re.fullmatch(r"error: impl/raft/log\.py:\d+: expected ':'\n", found.stderr)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command", [["refine", "impl", "raft", "--seeds", "1"], ["run", "raft", "--seconds", "1"], ["latency", "--operations", "5", "--crashes", "1"]]
 )

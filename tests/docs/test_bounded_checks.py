@@ -23,6 +23,7 @@ def stable(text: str) -> list[str]:
     return [line.rstrip() for line in chosen.splitlines() if line.strip() and not line.startswith("  v = ")]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", SHOWN)
 def test_a_command_prints_what_is_shown(command: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("COLUMNS", "80")

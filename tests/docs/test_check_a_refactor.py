@@ -39,6 +39,7 @@ def ionian(tmp_path):
     return refactored
 
 
+@pytest.mark.slow
 def test_the_correct_refactor_passes(ionian):
     """With fewer seeds than shown. So the figures and the rarest situations differ, and nothing else."""
     arguments, shown = CONFORMS
@@ -48,6 +49,7 @@ def test_the_correct_refactor_passes(ionian):
         assert f"\n{start}" in f"\n{printed}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("example", [DIVERGES, FULL], ids=["short", "full"])
 def test_the_wrong_refactor_is_shown_as_printed(ionian, example):
     arguments, shown = example
@@ -57,6 +59,7 @@ def test_the_wrong_refactor_is_shown_as_printed(ionian, example):
     assert printed[: len(beginning)] == beginning if dots else printed.strip() == beginning.strip()
 
 
+@pytest.mark.slow
 def test_its_commands_work():
     assert run(["refine", "impl", "raft", "--seeds", "1", "--nodes", "5"]) == 0
     assert run(["refine", "impl", "raft", "--seed", "7"]) == 0

@@ -21,6 +21,7 @@ def test_the_interface_is_described() -> None:
     assert {*METHODS, *ATTRIBUTES} <= named
 
 
+@pytest.mark.slow
 def test_the_example_and_its_mistake(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     monkeypatch.setenv("COLUMNS", "80")
     assert run(["refine", "impl", f"{EXAMPLE}:Node", "--seeds", "3"]) == 0

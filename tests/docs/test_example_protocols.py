@@ -49,6 +49,7 @@ def test_each_is_short_and_complete(path):
     assert {rule for name, rule, _ in REMOVALS if name == path.name} == {rule for _, rule in found.rules} != set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [case(name) for name in STATES])
 def test_it_holds_and_needs_its_fairness(name):
     protocol = example(name)()

@@ -19,6 +19,7 @@ TEXT = section("simulate-a-cluster.md", "Latency")
 SHOWN = {found[1]: found[0] for found in TRANSCRIPT.finditer(TEXT)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", SHOWN)
 def test_the_shown_output_is_current(command: str) -> None:
     assert transcript(TEXT, command) == SHOWN[command], "python -m benchmarks.latency --write"

@@ -12,6 +12,7 @@ from tests.docs.pages import section
 PAGE = section("check.md", "Save a search, and go on later")
 
 
+@pytest.mark.slow
 def test_the_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "80")

@@ -73,6 +73,7 @@ def test_the_page_asks_for_each_rule_once():
     assert sorted(rule for rule, _ in MISTAKES) == sorted(name for _, name in Raft.ir.rules)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("rule", "verdict"),
     [pytest.param(*row, marks=() if row[0].startswith(QUICK) else pytest.mark.long) for row in MISTAKES],

@@ -52,6 +52,7 @@ def stable(text: str) -> str:
     return re.sub(r"z3 \S+ in \S+ s|\s*\([^()]*\.py:\d+\)", "", text)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("blocks", "shown", "status"), [((BEGIN,), NONE, 3), ((BEGIN, DECISION, VOTES), ALL, 0)], ids=["none", "all"])
 def test_the_reports_are_printed_as_shown(load_spec: Load, blocks: tuple[str, ...], shown: str, status: int, capsys: pytest.CaptureFixture[str]) -> None:
     file = inspect.getfile(proof(load_spec, *blocks))
@@ -79,6 +80,7 @@ def test_the_lemmas_hold_where_the_explorer_looks(load_spec: Load) -> None:
     assert check(proof(load_spec, BEGIN, DECISION, VOTES)(), engine="interpreter").verdict == "holds"
 
 
+@pytest.mark.slow
 def test_the_templates_complete_the_proof_as_shown(load_spec: Load) -> None:
     found = suggest(proof(load_spec, BEGIN))
     assert found.complete
@@ -88,12 +90,14 @@ def test_the_templates_complete_the_proof_as_shown(load_spec: Load) -> None:
     )
 
 
+@pytest.mark.slow
 def test_the_command_prints_the_suggestion_as_shown(load_spec: Load, capsys: pytest.CaptureFixture[str]) -> None:
     file = inspect.getfile(proof(load_spec, BEGIN))
     assert run(["prove", f"{file}:TwoPhaseCommitProof", "--suggest"]) == 0
     assert capsys.readouterr().out == SUGGESTED.split("\n", 1)[1]
 
 
+@pytest.mark.slow
 def test_the_command_writes_the_graph(load_spec: Load, tmp_path: Path) -> None:
     file = inspect.getfile(proof(load_spec, BEGIN, DECISION, VOTES))
     assert run(["prove", f"{file}:TwoPhaseCommitProof", "--jobs", "1", "--graph", str(tmp_path / "g.svg")]) == 0

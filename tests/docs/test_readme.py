@@ -132,6 +132,7 @@ def test_every_command_is_run() -> None:
     assert set(SHOWN) == set(COMMANDS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", [pytest.param(c, marks=pytest.mark.long if how.long else ()) for c, how in COMMANDS.items()])
 def test_a_command_prints_what_is_shown(ionian, command: str) -> None:
     if command in NEEDS:
@@ -142,6 +143,7 @@ def test_a_command_prints_what_is_shown(ionian, command: str) -> None:
         _agree(SHOWN[command], printed)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", [c for c, how in COMMANDS.items() if how.quick])
 def test_a_long_command_in_a_small_scope(ionian, command: str) -> None:
     how = COMMANDS[command]

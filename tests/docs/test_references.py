@@ -4,6 +4,8 @@ import importlib
 import inspect
 import re
 
+import pytest
+
 import ionian
 import spec.language
 from ionian.cli import reference
@@ -34,6 +36,7 @@ def test_each_verdict_stands_beside_its_status():
     assert {verdict: status for status, row in rows for verdict in row[-1]} == EXIT_STATUS
 
 
+@pytest.mark.slow
 def test_the_commands_write_the_keys_shown():
     for (name,), keys in table(CLI, "command"):
         written = json_of(next(command for command in JSON_COMMANDS if command.startswith(name)))

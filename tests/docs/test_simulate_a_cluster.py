@@ -19,6 +19,7 @@ def _without_seconds(text: str) -> str:
     return re.sub(r"[\d.]+ s\b", "- s", text)
 
 
+@pytest.mark.slow
 def test_the_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "120")

@@ -69,6 +69,7 @@ def _checked_output(command: list[str], folder: Path) -> Result:
     return check_trace(folder / "run.ndjson")
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("javac") is None, reason="Java is not installed")
 def test_java_writes_a_valid_trace(tmp_path: Path) -> None:
     (tmp_path / "Alone.java").write_text(JAVA)

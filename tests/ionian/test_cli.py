@@ -144,6 +144,7 @@ def test_help_of_a_spec_shows_its_scope(capsys):
         assert part in out
 
 
+@pytest.mark.slow
 def test_violation_trace_replay_and_the_way_there(capsys, trace_file, tmp_path):
     assert run(["replay", str(trace_file)]) == 0
     out = capsys.readouterr().out
@@ -156,6 +157,7 @@ def test_violation_trace_replay_and_the_way_there(capsys, trace_file, tmp_path):
     assert (tmp_path / "t.json").read_text() == trace_file.read_text()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", [["check", *BROKEN], WALKS], ids=["check", "simulate"])
 def test_a_report_begins_with_what_repeats_the_check(capsys, monkeypatch, command):
     """A log of a failed run says how to see it again."""
@@ -265,6 +267,7 @@ def test_limits_are_inconclusive(capsys):
     assert "memory limit" in out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command",
     [

@@ -200,6 +200,7 @@ ionian.main()
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "begun", "covered"),
     [
@@ -245,6 +246,7 @@ ionian.main()
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "verdict"),
     [

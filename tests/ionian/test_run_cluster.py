@@ -34,6 +34,7 @@ def test_a_correct_cluster(command, capsys):
     assert run(more.replace("--runs 20", "--runs 1").split()) == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["multi-paxos", "multi_paxos"])
 @pytest.mark.parametrize("command", [["refine", "impl", "--seeds", "1"], ["run", "--seconds", "1"]], ids=lambda c: c[0])
 def test_a_name_may_be_that_of_the_module(command, name):
@@ -68,6 +69,7 @@ def test_an_interrupt_says_how_far_the_runs_got(monkeypatch, capsys):
     ]
 
 
+@pytest.mark.slow
 def test_a_bug_that_clients_see(monkeypatch, capsys):
     def unconfirmed(node, requester, context):
         reads._answer(node, requester, context, node.commit_index)

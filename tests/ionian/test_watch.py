@@ -40,6 +40,7 @@ def save(file: Path, text: str) -> None:
     new.replace(file)
 
 
+@pytest.mark.slow
 def test_each_save_is_checked(tmp_path):
     base, mine = tmp_path / "base.py", tmp_path / "mine.py"
     save(base, BASE)

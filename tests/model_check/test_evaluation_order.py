@@ -83,6 +83,7 @@ def test_every_command_gives_the_same_verdict(guard: str, status: int, command: 
     assert ("step compare() is undefined: `require(self.y - 1 > self.x + 1)`: Level 0 has no element before it" in printed.err) == (status == 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("guard", ["self.y - 1 > self.x + 1", "self.x + 1 > self.y - 1"])
 def test_without_a_scope_neither_is_proved(guard: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Nothing leaves an unbounded scope, so the other side has no value in both."""

@@ -35,6 +35,7 @@ def proved(*arguments: str, tmp_path: Path, jobs: int = 1) -> tuple[int, dict]:
 EXTENT = {"paxos": " and number of ballots, values and messages", "raft": ", log length, number of terms, values and messages"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("spec", "protocol"), [("paxos", PaxosProof), ("raft", RaftProof)], ids=["paxos", "raft"])
 def test_the_shipped_proofs_go_through(spec: str, protocol: type[Protocol], tmp_path, capsys) -> None:
     status, found = proved(spec, tmp_path=tmp_path, jobs=2)
@@ -60,6 +61,7 @@ def test_the_ledger_knows_every_obligation_of_today(protocol: type[Protocol]) ->
     assert list(read_ledger(protocol)) == obligations_of(protocol)
 
 
+@pytest.mark.slow
 def test_a_ledger_is_a_hint_and_no_more(tmp_path) -> None:
     """A ledger that names too few lemmas costs time, not the proof; one that names unknown lemmas is passed over."""
     bad = Path("proofs/paxos.ledger.json")
@@ -105,6 +107,7 @@ def closed(found: dict) -> bool:
     return all(name in there for o in found["obligations"] for support in o["support"] for name in support if name in names)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("without", [(), ("--without", "keep the promise")], ids=["all rules", "without a rule that it does not need"])
 def test_a_lemma_is_proved_with_the_lemmas_that_it_needs(without: tuple[str, ...], tmp_path, capsys) -> None:
     """`validity` stands alone; `agreement` needs lemmas that need others in turn."""
@@ -121,6 +124,7 @@ def test_a_lemma_is_proved_with_the_lemmas_that_it_needs(without: tuple[str, ...
         assert "\nproved: agreement, and 8 lemmas that this needs\n" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_a_lemma_that_follows_from_a_false_one_is_not_proved(tmp_path, capsys) -> None:
     """Without the rule, `agreement` still follows from `proposals_are_safe`. But this is no longer preserved."""
     rule = "adopt the value of the highest vote"
@@ -154,6 +158,7 @@ def nobody_votes() -> type[Protocol]:
     return NobodyVotes
 
 
+@pytest.mark.slow
 def test_a_false_lemma_of_a_user_proves_nothing() -> None:
     found = prove(nobody_votes, selection=Selection(lemmas=("nobody_votes_for_two",)), jobs=1)
     assert found.verdict == "not_proved"
@@ -275,6 +280,7 @@ def test_every_rule_is_taken_away_below() -> None:
     assert set(RAFT_RULES) == {rule for _, rule in RaftProof.ir.rules}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", [r if a == "phase_2b" else pytest.param(r, marks=pytest.mark.long) for r, a in PAXOS_RULES.items()])
 def test_paxos_is_not_proved_without_a_rule(rule: str, tmp_path, capsys) -> None:
     """Red, with a step of the action that the rule governs."""
@@ -289,6 +295,7 @@ THREE_SERVERS = ("clamp the leader's commit index", "candidate's log must be up 
 """Two servers do not show what these prevent; three take longer."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("rule", "obligation"), [pytest.param(r, o, marks=pytest.mark.long if r in THREE_SERVERS else ()) for r, o in RAFT_RULES.items()])
 def test_a_small_cluster_shows_the_step_without_a_rule_of_raft(rule: str, obligation: tuple[str, str]) -> None:
     """All lemmas hold before it, and the obligation's lemma not after it; CPython says so as well."""
@@ -308,6 +315,7 @@ def test_a_small_cluster_shows_the_step_without_a_rule_of_raft(rule: str, obliga
 QUICK_RULE = "leader needs a majority of votes"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("rule", "obligation"), [pytest.param(r, o, marks=() if r == QUICK_RULE else pytest.mark.long) for r, o in RAFT_RULES.items()])
 def test_raft_is_not_proved_without_a_rule(rule: str, obligation: tuple[str, str], tmp_path, capsys) -> None:
     """Red, with the step in the report."""
@@ -345,6 +353,7 @@ def test_only_actions_that_a_rule_governs_fail_without_it(rule: str, tmp_path) -
 CAN_BE_TAKEN = {PaxosProof: Scope(acceptor=2, ballot=2, value=2), RaftProof: Scope(node=3, term=2, index=2, value=1)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", CAN_BE_TAKEN)
 def test_every_action_can_be_taken_where_all_lemmas_hold(protocol: type[Protocol]) -> None:
     """In a run: each action is enabled in a state that satisfies every lemma."""

@@ -52,6 +52,7 @@ def refuted(encoding: Encoding, formulas: list[z3.BoolRef], known: list[str], se
     return solver.check() == z3.unsat
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("protocol", "mapping"),
     [(PaxosProof, "voting"), (VotingProof, "consensus"), (RaftProof, "replicated_log")],
@@ -99,6 +100,7 @@ def test_without_a_rule_its_action_is_no_step(protocol: type[Protocol], mapping:
     assert [a for a, proved in found.items() if not proved] == [action]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("protocol", "mapping", "lemma", "action"),
     [
@@ -159,6 +161,7 @@ WRONG = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "mapping", "action"), WRONG)
 def test_a_wrong_mapping_is_no_refinement(protocol: type[Protocol], mapping: str, action: str) -> None:
     assert not results(protocol, mapping, seconds=2)[action]

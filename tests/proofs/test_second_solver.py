@@ -47,6 +47,7 @@ def test_a_support_that_does_not_suffice_is_not_refuted():
     assert read_back(script(prover, query, supports(PaxosProof)[obligation][0])) == z3.unsat
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", [VotingProof, PaxosProof, pytest.param(RaftProof, marks=pytest.mark.long)])
 def test_the_second_solver_confirms(protocol):
     """cvc5 refutes every query, too."""

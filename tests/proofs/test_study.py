@@ -175,6 +175,7 @@ def test_there_are_three_exercises_with_folded_answers() -> None:
     assert len(EXERCISES) == 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("command", "shown"), [EXERCISES[0], *(pytest.param(*e, marks=pytest.mark.long) for e in EXERCISES[1:])])
 def test_the_answer_to_an_exercise_is_what_the_command_finds(command: str, shown: str, capsys: pytest.CaptureFixture[str]) -> None:
     (answer,) = (line for line in shown.splitlines() if line != "...")

@@ -56,6 +56,7 @@ def test_graph_draws(in_empty_folder):
     assert "choose" in Path("g.svg").read_text()
 
 
+@pytest.mark.slow
 def test_prove_writes_queries_and_graphs(in_empty_folder, capsys):
     prove = ["prove", "voting", "--jobs", "1", "--action", "vote_for"]
     assert run([*prove, "--resume", "--smt", "out/smt", "--graph", "g.json"]) == 3

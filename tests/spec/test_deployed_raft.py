@@ -25,6 +25,7 @@ def test_nothing_of_raft_is_changed():
     assert {p.name for p in Raft.ir.properties} < {p.name for p in DeployedRaft.ir.properties}
 
 
+@pytest.mark.slow
 def test_one_server_of_which_all_states_are_visited():
     found = check(DeployedRaft(Scope(node=1, term=2, index=2, value=1)), engine="interpreter")
     assert found.verdict == "holds"

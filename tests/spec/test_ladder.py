@@ -19,6 +19,7 @@ TINY = Scope(acceptor=2, ballot=2, value=2)
 Explore = Callable[[Protocol], Any]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("protocol", "distinct", "generated", "depth"),
     [
@@ -34,6 +35,7 @@ def test_counts(explore: Explore, protocol: Protocol, distinct: int, generated: 
     assert (len(found.states), found.generated, found.depth, found.violated) == (distinct, generated, depth, "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("protocol", "scope", "rule", "violated", "length"),
     [
@@ -62,6 +64,7 @@ def test_every_rule_is_tested(protocol: type[Protocol]) -> None:
     assert tested == {name for _, name in protocol.ir.rules}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "scope"), [(Voting, SMALL), (Paxos, TINY)])
 def test_every_step_refines_a_step_or_nothing(explore: Explore, protocol: type[Protocol], scope: Scope) -> None:
     lower = protocol(scope)

@@ -34,6 +34,7 @@ def test_with_one_slot_it_is_single_decree_paxos(explore: Explore) -> None:
     assert (len(multi.states), multi.generated, multi.depth) == (len(single.states), single.generated, single.depth)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("protocol", "rule", "violated", "length"),
     [
@@ -57,6 +58,7 @@ def test_every_rule_is_tested() -> None:
     assert tested == {name for protocol in (ConsensusLog, MultiPaxos) for _, name in protocol.ir.rules}
 
 
+@pytest.mark.slow
 def test_every_step_chooses_in_one_slot_or_nothing(explore: Explore) -> None:
     lower, upper = MultiPaxos(TWO_SLOTS), ConsensusLog(Scope(slot=2, value=1))
     (refinement,) = lower.ir.refinements

@@ -127,6 +127,7 @@ def testpercentiles_are_times_that_were_measured() -> None:
 # --- The loss of a leader
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "timeout"), [("three-zones", 1000), ("three-zones", 300), ("three-continents", 2000)])
 def test_an_outage_lasts_one_to_two_election_timeouts_and_the_election(name: str, timeout: int) -> None:
     """A follower counts whole ticks of a tenth of the timeout, so it may stand a tick early. Two that stand at once need a second election."""

@@ -47,6 +47,7 @@ def count_calls(self, name):
     self.calls += 1
 
 
+@pytest.mark.slow
 def test_right_objects_pass():
     covered = assert_replicates(Counter, [1, -5, 2**70, "raises"])
     assert (covered.commands, covered.other_processes) == (312, 3)

@@ -47,6 +47,7 @@ def under_faults(protocol: str, model: str, seed: int, time: int = 8 * SECOND) -
 PROTOCOLS = [("raft", "register"), ("raft", "kv"), ("multi-paxos", "register"), ("multi-paxos", "kv"), ("paxos", "decree")]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "model"), PROTOCOLS)
 @pytest.mark.parametrize("seed", range(2))
 def test_correct_clusters_are_linearizable(protocol, model, seed, tmp_path):
@@ -126,6 +127,7 @@ BUGS = {
 TRIES = 12
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("bug", BUGS)
 def test_a_planted_bug_is_seen_by_clients(bug, monkeypatch, tmp_path):
     place, name, replacement, protocol, model = BUGS[bug]

@@ -32,6 +32,7 @@ def digests(seed):
     return [under_faults(protocol, model, seed, time=SECOND).digest() for protocol, model in PROTOCOLS]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("hash_seed", ["1", "2"])
 def test_a_seed_replays_a_run_exactly_in_every_process(hash_seed):
     code = "from tests.impl.simulation.test_simulation import digests; print(digests(7))"

@@ -47,7 +47,7 @@ def raft(explore: Callable[..., str]) -> str:
     return explore("play", "raft").removesuffix("/Raft/play/1")
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")  # while Playwright runs, no other test can start an event loop
 def chromium() -> Iterator[Any]:
     """Debian's Chromium. Nothing is downloaded."""
     found = next(filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None)

@@ -17,6 +17,7 @@ from spec.raft import Raft
 from tests.ionian.explorer.solutions import SOLUTIONS
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", range(1, 11))
 def test_a_level_is_done_by_its_solution_and_by_no_step_before(number: int) -> None:
     task = Game(Raft()).task(number)

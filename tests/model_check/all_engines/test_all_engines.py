@@ -25,6 +25,7 @@ from spec.language.live.marks import KINDS
 SEEDS = (*range(2 * len(TURNS)), *range(SWITCHES_FROM + 1, SWITCHES_FROM + 8, 2))
 
 
+@pytest.mark.slow
 def test_all_engines_agree_with_cpython(tmp_path):
     reports = [compare_engines.compare(seed, tmp_path, ENGINES) for seed in SEEDS]
     assert [report.findings for report in reports if report.findings] == []

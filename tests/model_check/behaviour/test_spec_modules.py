@@ -99,7 +99,9 @@ def test_two_folders_with_files_of_the_same_names(tmp_path):
 
 @pytest.mark.parametrize("module", ["counter", ".counter"])
 @pytest.mark.parametrize("order", [("same.py", "counter.py"), ("counter.py", "same.py")])
-def test_a_refinement_in_two_files(module, order, tmp_path):
+def test_a_refinement_in_two_files(module, order, tmp_path, monkeypatch):
+    # Other tests put `examples` on the path, which has a `counter.py`, too.
+    monkeypatch.setattr("sys.path", [p for p in sys.path if not p.endswith("examples")])
     write(tmp_path, "LIMIT = 3")
     (tmp_path / "same.py").write_text(SAME.format(module=module))
     found = {name: find_protocol(str(tmp_path / name)) for name in order}

@@ -26,6 +26,7 @@ FOLDED = 80
 """Random protocols in the default tests, by folding."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["defined", "perhaps undefined"])
 @pytest.mark.parametrize("solved", [False, True], ids=["folded", "solved"])
 def test_random_protocols(how: str, solved: bool, tmp_path: Path) -> None:
@@ -34,6 +35,7 @@ def test_random_protocols(how: str, solved: bool, tmp_path: Path) -> None:
     assert compared > 100
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("loose", [False, True], ids=["defined", "perhaps undefined"])
 @pytest.mark.parametrize("solved", [False, True], ids=["folded", "solved"])
 def test_random_protocols_that_count(loose: bool, solved: bool, tmp_path: Path) -> None:
@@ -49,6 +51,7 @@ def test_random_protocols_long(seed: int, solved: bool, tmp_path: Path) -> None:
         agree_at_random(random.Random(number), number % 2 == 0, solved, tmp_path, counting=number % 3 == 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("solved", [False, True], ids=["folded", "solved"])
 def test_by_hypothesis(solved: bool, tmp_path: Path) -> None:
     """Drawn by Hypothesis, which gives a small protocol where the two differ."""
@@ -90,6 +93,7 @@ def test_shipped_protocols_folded(cls: type[Protocol], scope: Scope) -> None:
 SMALLEST = [(c, s) for c, s, _ in SMALL if s.sizes.get("index", 1) * s.sizes.get("node", 1) <= 4]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("cls", "scope"), SMALLEST, ids=lambda x: getattr(x, "__name__", ""))
 def test_shipped_protocols_solved(cls: type[Protocol], scope: Scope) -> None:
     chance = random.Random(2)
@@ -207,11 +211,13 @@ def test_a_wrong_order_of_evaluation_is_caught(tmp_path: Path) -> None:
     assert is_caught(mutants.ORDER, tmp_path, FOLDED)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [n for n in mutants.NAMES if n != mutants.ORDER])
 def test_a_broken_encoding_is_caught(name: str, tmp_path: Path) -> None:
     assert is_caught(name, tmp_path)
 
 
+@pytest.mark.slow
 def test_the_whole_encoding_passes_what_catches_mutants(tmp_path: Path) -> None:
     for seed in range(150):
         agree_at_random(random.Random(seed), seed % 3 == 0, False, tmp_path)

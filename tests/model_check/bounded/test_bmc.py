@@ -42,6 +42,7 @@ def broken(protocol: type[Protocol], experiment: Experiment, depth: int) -> BmcR
 DEEP_IN_PAXOS = ("keep the promise", "adopt the value of the highest vote")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("experiment", [pytest.param(e, marks=pytest.mark.long if e.rule in DEEP_IN_PAXOS else (), id=e.rule) for e in EXPERIMENTS["Paxos"]])
 def test_each_rule_of_paxos(experiment: Experiment) -> None:
     wanted, length = PAXOS[experiment.rule]
@@ -52,6 +53,7 @@ def test_each_rule_of_paxos(experiment: Experiment) -> None:
     assert broken(Paxos, experiment, length - 1).verdict == "holds"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("experiment", within(0, SHALLOW), ids=lambda e: e.rule)
 def test_the_shallow_rules_of_raft(experiment: Experiment) -> None:
     wanted, length = RAFT[experiment.rule]
@@ -67,6 +69,7 @@ def test_deeper_rules_of_raft(experiment: Experiment) -> None:
     assert (found.verdict, found.property, found.depth) == ("violated", wanted, length)
 
 
+@pytest.mark.slow
 def test_with_all_rules_nothing_is_violated() -> None:
     found = bmc(Paxos(Scope(acceptor=3, ballot=2, value=2)), 13)
     assert (found.verdict, found.depth, found.trace, len(found.depth_seconds)) == ("holds", 13, None, 14)
@@ -84,12 +87,14 @@ def test_quorums_that_tell_members_apart_leave_their_sort_unordered() -> None:
     assert broken(Paxos, experiment, 9).ordered_sorts == ("Value",)
 
 
+@pytest.mark.slow
 def test_constraints_bound_the_search() -> None:
     protocol = Raft(Scope(node=3, term=1, index=1, value=1), without=("vote once per term",))
     assert bmc(protocol, 8).verdict == "violated"
     assert bmc(protocol, 8, constraints=("one-candidate-per-term",)).verdict == "holds"
 
 
+@pytest.mark.slow
 def test_it_goes_on_from_a_trace() -> None:
     protocol = Raft(Scope(node=3, term=1, index=1, value=1), without=("vote once per term",))
     whole = bmc(protocol, 8).trace

@@ -66,6 +66,7 @@ def compared(seeds: range, folder: Path) -> Counter[str]:
     return found
 
 
+@pytest.mark.slow
 def test_verdicts_and_depths(tmp_path: Path) -> None:
     found = compared(range(150), tmp_path)
     for what in ("violated after 0", "violated after 1", "witness after 0", "witness after 1", "witness after 2", "witness after None"):

@@ -17,6 +17,7 @@ from ionian.cli.main import run
 ROOT = Path(__file__).parents[3]
 
 
+@pytest.mark.slow
 def test_an_interrupted_proof_reports_what_it_has_discharged(tmp_path) -> None:
     file = tmp_path / "proof.json"
 
@@ -32,6 +33,7 @@ def test_an_interrupted_proof_reports_what_it_has_discharged(tmp_path) -> None:
     assert {"unsat", "not tried"} == {o["result"] for o in found["obligations"]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "begun", "covered"),
     [
@@ -84,6 +86,7 @@ sys.exit(run(sys.argv[1:]))
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "covered"),
     [

@@ -44,6 +44,7 @@ def test_the_page_begins_at_these_steps() -> None:
     assert PAGE.read_text(encoding="utf-8") == itf.write(behaviour(Raft(SCOPE)))
 
 
+@pytest.mark.slow
 def test_with_the_rule_nothing_is_violated_from_there() -> None:
     """Without it, leader completeness is, after 6 steps: `docs/check.md` shows them, and its test runs the command."""
     protocol = Raft(SCOPE)

@@ -145,6 +145,7 @@ def test_where_the_first_state_is_reachable_it_is_a_violation(tmp_path: Path, mo
     assert (found.violation.property, found.violation.depth) == ("agreement", 2)
 
 
+@pytest.mark.slow
 def test_the_search_for_the_first_state_has_a_limit() -> None:
     found = induct(Paxos(Scope(acceptor=3, ballot=4, value=2)), max_memory=1)
     assert found.counterexample is not None
@@ -247,6 +248,7 @@ def test_options_that_do_not_fit_are_refused() -> None:
         induct(SMALL_PAXOS, properties=("type_invariant",))
 
 
+@pytest.mark.slow
 def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file = tmp_path / "result.json"
     assert run(["induct", "replicated-log", "--json", str(file)]) == 0

@@ -376,6 +376,7 @@ def test_simulation_without_a_violation_says_no_more_than_that():
         simulate(paxos(), engine="quantum")
 
 
+@pytest.mark.slow
 def test_results_do_not_depend_on_the_hash_seed():
     program = (
         "import json; from ionian import check, simulate; from spec.paxos import Paxos; from spec.language import Scope\n"

@@ -21,6 +21,7 @@ SEARCHES = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "options"), SEARCHES, ids=lambda x: type(x).__name__)
 def test_the_range_has_the_right_number(protocol, options) -> None:
     levels = native.explore(protocol, options).levels
@@ -45,6 +46,7 @@ def test_the_progress_line_has_states_time_and_disk() -> None:
     assert line.endswith("expecting 100,000,000 to 1,000,000,000 states in all, 3 min to 33 min; --save needs 1.6 GB to 16.0 GB of disk")
 
 
+@pytest.mark.slow
 def test_engines_agree_on_the_levels() -> None:
     protocol = Paxos(Scope(acceptor=3, ballot=2, value=1))
     exact, fast = interpreter.explore(protocol, Options()), native.explore(protocol, Options())

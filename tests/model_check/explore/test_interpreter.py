@@ -150,6 +150,7 @@ COUNTS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "symmetry", "distinct"), COUNTS, ids=str)
 def test_known_counts(protocol, symmetry, distinct):
     outcome = explore(protocol, Options(symmetry=symmetry))

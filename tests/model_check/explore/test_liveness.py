@@ -120,6 +120,7 @@ def test_the_search_finds_what_a_naive_one_finds() -> None:
     assert all(min(counts) > 50 for counts in found.values()), found
 
 
+@pytest.mark.slow
 def test_both_engines_make_the_same_graph() -> None:
     """For random protocols with random fairness; generated programs as plain Python."""
     uncompiled("graphs", 0, 60)

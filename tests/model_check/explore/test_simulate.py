@@ -59,6 +59,7 @@ def figures(result):
     return {name: value for name, value in result.to_json().items() if name not in own}
 
 
+@pytest.mark.slow
 def test_all_actions_and_witnesses_of_any_raft_are_reached():
     protocol = AnyRaft(Scope(node=3, term=3, index=3, value=1, members=1, reads=1, leases=1))
     found = simulate(protocol, walks=2000)
@@ -80,6 +81,7 @@ def test_a_deep_state_of_any_spec_is_reached_or_named(load_spec, capsys, tmp_pat
     assert (found["never_taken"], found["never_reached"]) == (["plant"], ["planted"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("without", [(), ("keep the promise",)])
 def test_both_engines_take_the_same_walks(without):
     protocol = Paxos(PAXOS, without=without)

@@ -63,6 +63,7 @@ def claims():
                 yield pytest.param(spec, rung.scope, rule, verdict, marks=marks, id=name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("spec", "scope", "rule", "verdict"), list(claims()))
 def test_a_shipped_ladder_tells_the_truth(spec, scope, rule, verdict):
     found = check(spec(scope, without=(rule,)), symmetry=True, cover=spec is Raft)
@@ -90,6 +91,7 @@ def test_figure_8_gets_four_terms_and_no_constraints():
     assert experiment.constraints == ()
 
 
+@pytest.mark.slow
 def test_the_advice_for_deadlocks_names_a_search_that_ends(capsys):
     command = ["check", "raft", "--index", "1", "--workers", "1"]
     assert run(command) == 0

@@ -30,6 +30,7 @@ def fits_some_first_value(operations: Sequence[Operation], model: Model) -> bool
     return all(any(is_linearizable([o for o in known if o.key == key], model.with_first_value(v)) for v in VALUES[model.name]) for key in keys)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("model", MODELS.values(), ids=lambda m: m.name)
 def test_the_verdict_is_that_of_trying_every_first_value(model: Model) -> None:
     seen = set()

@@ -178,6 +178,7 @@ def _edits(text: str) -> st.SearchStrategy[bytes]:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("format_name", FORMATS)
 def test_a_decoder_raises_nothing_but_its_own_error(tmp_path: Path, format_name: str) -> None:
     model, sample = SAMPLES[format_name]

@@ -39,6 +39,7 @@ def happened(operations: Sequence[Operation]) -> list[Operation]:
 both_models = pytest.mark.parametrize("model", MODELS.values(), ids=lambda m: m.name)
 
 
+@pytest.mark.slow
 @both_models
 def test_it_agrees_with_brute_force(model: Model) -> None:
     seen = set()

@@ -68,6 +68,7 @@ def differences(agreement: Agreement, protocol: Protocol, size: int, chance: ran
     return found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", [pytest.param(p, marks=[pytest.mark.long] if p is RaftUpsideDown else []) for p in SMALL])
 def test_steps(protocol):
     """Steps agree, and the comparison went along every path that the encoding holds possible."""
@@ -92,6 +93,7 @@ def test_steps_without_rules(protocol):
         assert differences(agreement, protocol(scope, without=(rule,)), 3, chance) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", [pytest.param(p, marks=[] if p in AS_PROVED else pytest.mark.long) for p in SMALL])
 def test_properties(protocol):
     """Invariants and lemmas agree, and each was seen to be true, and false but for a few that random states hardly violate."""
@@ -109,6 +111,7 @@ def test_properties(protocol):
 SELDOM = ("sequences of one length are equal", "both branches of an `if` may be taken", "records differ in all fields", "None equals anything")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [pytest.param(n, marks=[pytest.mark.long] if m.scope == LONG_LOGS or n in SELDOM else []) for n, m in MUTANTS.items()])
 def test_mutants(name):
     """An encoding broken in one construct disagrees with CPython somewhere."""

@@ -30,6 +30,7 @@ def compared(seeds: range, folder: Path) -> Counter[str]:
     return seen
 
 
+@pytest.mark.slow
 def test_no_false_claim(tmp_path: Path) -> None:
     seen = compared(range(COUNT), tmp_path)
     assert seen["undefined"] > 10, seen
@@ -42,6 +43,7 @@ def test_no_false_claim_long(seed: int, tmp_path: Path) -> None:
     compared(range(seed, seed + 100), tmp_path)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [200, pytest.param(3000, marks=pytest.mark.long)])
 def test_steps_agree_where_names_and_keys_collide(count: int, tmp_path: Path) -> None:
     assert sum(compare_steps(random.Random(seed), tmp_path) for seed in range(count)) > count / 3

@@ -53,6 +53,7 @@ def test_a_step_that_breaks_a_lemma() -> None:
     assert [s.action for s in cti.steps] == ["phase_2b"]
 
 
+@pytest.mark.slow
 def test_what_is_proved_has_none() -> None:
     assert shown(PaxosProof, "phase_2b", "promises_bind") is None
     assert shown(PaxosProof, "init", "promises_bind") is None
@@ -60,6 +61,7 @@ def test_what_is_proved_has_none() -> None:
     assert SmallClusters(PaxosProof, frozenset()).find(Obligation("phase_2b", "voting"), 60.0) is None
 
 
+@pytest.mark.slow
 def test_a_step_of_another_action_does_not_count() -> None:
     assert shown(PaxosProof, "phase_1a", "promises_bind", without=("keep the promise",)) is None
 
@@ -79,6 +81,7 @@ def test_a_theorem_that_does_not_follow() -> None:
     assert {p.name for p in WrongPaxos.ir.of_kind("invariant") if not cluster.holds(p, state)} == {"no_vote_counts"}
 
 
+@pytest.mark.slow
 def test_the_command_shows_it_for_a_proof_in_ones_own_file(tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     """The same one, whatever the number of processes: what they find travels as plain data."""
     monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))

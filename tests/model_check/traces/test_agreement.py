@@ -56,6 +56,7 @@ def test_shipped_protocols(cls, scope, _depth):
         assert agree_along(protocol, chance, 15, limit=15) > 0
 
 
+@pytest.mark.slow
 def test_values_that_could_share_a_place():
     agree_in_places()
 
@@ -77,6 +78,7 @@ def test_many_random_protocols(start, tmp_path):
     agree_at_random(range(start, start + 3000), tmp_path)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", run_mutants.NAMES)
 def test_mistakes_show(name, tmp_path):
     """Each planted mistake makes a comparison fail, or the run itself."""

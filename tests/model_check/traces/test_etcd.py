@@ -29,6 +29,7 @@ def commit_alone(trace: ByHand, entries: int) -> None:
     trace.ready(1)
 
 
+@pytest.mark.slow
 def test_choices_that_do_not_bear_on_a_refusal_are_not_multiplied(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Of each change it is open whether it came before or after a command: of sixteen changes, in more ways than could be tried."""
     trace = ByHand(1)

@@ -27,6 +27,7 @@ def verdicts(path: Path, count: int, tmp_path: Path) -> Counter[str]:
     return found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", [p for p in GOOD if p.stat().st_size < 5_000], ids=lambda p: p.name)
 def test_what_is_falsified_is_refused(path: Path, tmp_path: Path) -> None:
     assert verdicts(path, 12, tmp_path)["invalid"] > 0

@@ -154,6 +154,7 @@ def _unnoticed(name: str, count: int, values: int) -> tuple[list[tuple[int, Any]
     return [(at, value) for at, value, verdict in tried if verdict not in ("invalid", "error")], len(tried)
 
 
+@pytest.mark.slow
 def test_a_falsified_field_is_refused() -> None:
     for name in _fields():
         unnoticed, _ = _unnoticed(name, count=1, values=1)

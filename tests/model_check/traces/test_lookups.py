@@ -73,6 +73,7 @@ def agree() -> None:
         agree_along(asked_fields.Asking(), random.Random(seed), 14, limit=12)
 
 
+@pytest.mark.slow
 def test_steps_are_those_of_cpython():
     agree()
 

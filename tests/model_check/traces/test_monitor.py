@@ -191,6 +191,7 @@ def test_the_monitor_alone_finds_a_wrong_commit_of_etcd(monkeypatch):
     assert "commits an entry 45 of term 3" in recording_of(result).divergence.reason
 
 
+@pytest.mark.slow
 def test_what_a_validator_accepts_leaves_the_monitor_quiet():
     outcomes = {seed: outcome_of(seed) for seed in range(250)}
     assert {seed for seed, outcome in outcomes.items() if outcome.isupper()} == set()

@@ -198,6 +198,7 @@ def test_the_circuits_take_the_same_steps(load_spec, name):
         agree_folded(protocol, state)
 
 
+@pytest.mark.slow
 def test_the_explorers_find_the_same_states(load_spec):
     counts = uncompiled("files", 100, *(load_spec(attempt.text()).__file__ for attempt in WORKING.values())).split()
     assert [int(count) >= 5 for count in counts] == [True] * len(WORKING)

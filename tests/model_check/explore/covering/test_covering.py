@@ -33,6 +33,7 @@ def long(*values):
     return pytest.param(*values, marks=pytest.mark.long)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", [range(24), *(long(range(i, i + 150)) for i in range(24, 600, 150))])
 def test_random_protocols_reach_what_cpython_reaches(seeds, load_spec, monkeypatch):
     compared = 0
@@ -94,6 +95,7 @@ def test_raft_has_the_same_cores_and_witnesses(spec, sizes, eager):
     assert found.distinct_states < expected.distinct_states
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("without", [(), ("truncate on conflict",)])
 def test_workers_and_buffers_change_nothing(without, monkeypatch):
     protocol = Raft(SMALL, without=without)
@@ -192,6 +194,7 @@ def test_first_states_and_limits(load_spec, monkeypatch):
     assert check(protocol, cover=True, max_time=1e-9).stopped.startswith("time limit")
 
 
+@pytest.mark.slow
 def test_the_command_line(tmp_path, capsys):
     def result(*words):
         report = tmp_path / "report.json"

@@ -5,6 +5,8 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
+import pytest
+
 sys.path.insert(0, str(Path(__file__).parent))
 import corners
 from differential import compare, uncompiled
@@ -17,6 +19,7 @@ def test_both_engines_agree():
     uncompiled("corner", *corners.DEFINED, *corners.UNDEFINED)
 
 
+@pytest.mark.slow
 def test_whichever_part_fails_first_decides():
     """An expression without a value and a step out of the scope, in both orders in every construct."""
     uncompiled("order")

@@ -8,6 +8,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).parents[4]
 TIMES = ("seconds", "compile_seconds", "memory", "workers")
 
@@ -28,6 +30,7 @@ def _check(folder: Path, hash_seed: int, workers: int) -> str:
     return json.dumps(_without_times(json.loads(file.read_text())))
 
 
+@pytest.mark.slow
 def test_json(tmp_path):
     found = {_check(tmp_path, seed, workers) for seed, workers in [(0, 1), (1, 2), (2, 3)]}
     assert len(found) == 1, found

@@ -7,6 +7,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+import pytest
 from hypothesis import HealthCheck, assume, given, settings
 from hypothesis import strategies as st
 
@@ -46,6 +47,7 @@ def _some_layout(chance: random.Random) -> Layout:
         raise
 
 
+@pytest.mark.slow
 @MANY
 @given(CHANCES)
 def test_a_row_holds_its_state(chance):

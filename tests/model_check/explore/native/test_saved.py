@@ -109,6 +109,7 @@ def test_the_extra_bits_find_what_a_collision_hides(symmetry: bool, tmp_path: Pa
         assert answer(explore(PAXOS, replace(options, workers=workers, save=Save(tmp_path / str(workers))))) == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("search", [explore, in_parts])
 @pytest.mark.parametrize("fault", [KeyboardInterrupt(), OSError(errno.ENOSPC, "No space left on device")], ids=["Ctrl-C", "full disk"])
 def test_a_fault_at_each_step_of_a_seal(search: Any, fault: BaseException, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -126,6 +127,7 @@ def test_a_fault_at_each_step_of_a_seal(search: Any, fault: BaseException, tmp_p
         assert answer(explore(WITHOUT, Options(save=Save(folder, resume=True)))) == expected
 
 
+@pytest.mark.slow
 def test_a_space_larger_than_memory(tmp_path: Path) -> None:
     """These 8 million states take 330 MB in memory."""
     scope = ["--acceptors", "3", "--ballots", "4", "--values", "2"]
@@ -221,6 +223,7 @@ def test_one_search_at_a_time(tmp_path: Path) -> None:
 COMMAND = [sys.executable, "-m", "ionian", "check", "paxos", "--acceptors", "3", "--ballots", "3", "--values", "2"]
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows has no limit for files")
 def test_a_full_disk_ends_the_search_with_its_figures(tmp_path: Path) -> None:
     """A limit for files stands for the disk: the system's own error, in the middle of a write."""
@@ -256,6 +259,7 @@ run(sys.argv[2:])
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 20))])
 def test_killed_at_a_random_moment(seed: int, tmp_path: Path) -> None:
     """The moment is a call or a return in the code that saves, so that it does not depend on a clock."""

@@ -20,16 +20,19 @@ from spec.voting import Voting
 PAXOS = next(s for c, s, _ in SMALL if c is Paxos)
 
 
+@pytest.mark.slow
 def test_random_rules_scopes_and_constraints():
     """Shallow, with random rules removed, symmetry, constraints and one to three workers; generated programs as plain Python."""
     uncompiled("shipped", 0, 10)
 
 
+@pytest.mark.slow
 def test_buffers_that_are_always_full():
     """Slices and batches are cut short all the time; no figure changes."""
     uncompiled("buffers")
 
 
+@pytest.mark.slow
 def test_etcd_raft_from_deep_states():
     """Its messages are sets too large for words; generated programs as plain Python."""
     uncompiled("etcd")

@@ -18,6 +18,7 @@ from spec.paxos import Paxos
 from spec.raft import Raft
 
 
+@pytest.mark.slow
 def test_orbits():
     """Against brute force: random states of random protocols with all their images."""
     uncompiled("symmetry", 0, 60)

@@ -30,6 +30,7 @@ def reachable(depth: int | None) -> set[State]:
     return found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("symmetry", [False, True])
 @pytest.mark.parametrize("depth", [None, 3])
 def test_a_state_is_visited_if_it_is_reachable(symmetry: bool, depth: int | None) -> None:

@@ -24,6 +24,7 @@ PAXOS = Scope(acceptor=3, ballot=2, value=2)
 WALKED = Scope(node=3, term=2, index=2, value=1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("without", [(), ("keep the promise",), ("one value per ballot",)], ids=str)
 def test_paxos(without):
     """With a rule removed, the same violation by the same path."""

@@ -54,6 +54,7 @@ def expected(name: str) -> dict[str, Any]:
     return answer(native.explore(*SEARCHES[name]))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SEARCHES)
 def test_any_number_of_parts_gives_the_same_answer(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(part, "_TURN", -1)  # a level takes several turns
@@ -75,6 +76,7 @@ def test_a_first_state_may_violate_a_property(load_spec) -> None:
     assert found.violation == Violation("it_shines", (0,))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["holds", "violated", "a limit of depth"])
 def test_a_lost_worker_costs_one_level(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The answer to each kind of call is lost at some time. Each new fleet has another size."""
@@ -97,6 +99,7 @@ def test_a_lost_worker_costs_one_level(name: str, tmp_path: Path, monkeypatch: p
     assert expanded == sorted(expanded) != sorted(set(expanded))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["violated", "a limit of depth", "from a state"])
 def test_a_search_without_memory_moves_between_one_machine_and_many(name: str, tmp_path: Path) -> None:
     """Raft comes back to states of earlier levels, and Paxos never does."""

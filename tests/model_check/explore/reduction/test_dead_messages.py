@@ -125,6 +125,7 @@ def losing(protocols: list[tuple[int, Protocol, set[State]]]) -> Iterator[int]:
             yield seed
 
 
+@pytest.mark.slow
 def test_nothing_is_lost(some: list[tuple[int, Protocol, set[State]]]) -> None:
     """Messages aside, the same states are reached."""
     assert len(some) > 60

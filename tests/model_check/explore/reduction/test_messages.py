@@ -125,6 +125,7 @@ VIOLATED = {
 """The rules whose removal two servers with two terms and one position show."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("rule", "broken"), VIOLATED.items())
 def test_a_removed_rule_is_caught_alike(rule: str, broken: str) -> None:
     """The same property is violated, by a run that CPython confirms; it may send more than it needs."""
@@ -136,6 +137,7 @@ def test_a_removed_rule_is_caught_alike(rule: str, broken: str) -> None:
     assert len(whole.trace.steps) <= len(reduced.trace.steps)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", sorted({name for name, _ in Raft.ir.rules} - VIOLATED.keys()))
 def test_where_nothing_is_wrong_nothing_is_found(rule: str) -> None:
     """Without another rule two servers and one term show no violation, and the servers reach the same states."""
@@ -181,6 +183,7 @@ def test_compiled_code_leaves_messages_in_a_tail_aside(before: list[int], after:
     assert Entry(same_but)(rows[0], 0, len(before), rows[1], 0, len(after), 1 << 2) == same
 
 
+@pytest.mark.slow
 def test_refinement_is_checked_too() -> None:
     """Raft's mapping to the replicated log reads no message."""
     result = refine(Raft(SMALL), ReplicatedLog, engine="interpreter", eager=True)
