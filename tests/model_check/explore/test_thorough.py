@@ -191,3 +191,9 @@ def test_a_ladder_is_inherited_with_the_default_scope(load_spec):
     module = load_spec(ROOM + more + "class Wider(Room):\n    spare: Constant\n")
     assert Ladder.of(module.Same).rungs == Ladder.of(module.Room).rungs
     assert Ladder.of(module.Other).rungs == Ladder.of(module.Wider).rungs == ()
+
+
+def test_without_a_ladder_a_removed_rule_leads_to_break(capsys):
+    small = ["--nodes", "1", "--engine", "interpreter", "--no-eager", "--max-depth", "2"]
+    assert run(["check", "deployed-raft", *small, "--without", "commit only"]) == 0
+    assert "next: ionian break deployed-raft --rule" in capsys.readouterr().out
