@@ -1,0 +1,164 @@
+"""Tries the mutants of the sample, and prints the section for docs/performance.md.
+
+Each mutant first gets one seed. A survivor then gets all seeds of the command, unless
+`survivors.toml` says that it changes neither safety nor progress.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+import tomllib
+from collections import Counter
+from dataclasses import asdict, dataclass
+from importlib.util import find_spec
+from pathlib import Path
+
+from benchmarks.mutation import trial
+from benchmarks.page import PERFORMANCE, ROOT, BenchmarkError, table, with_section
+from conformance.campaign import SEEDS
+
+RESULTS = Path(__file__).with_name("results.json")
+SURVIVORS = Path(__file__).with_name("survivors.toml")
+HARMFUL = ("safety", "progress", "not labelled")
+_FIRST_SEEDS = 1
+
+SECTION = """## Mutants
+
+`python -m benchmarks.mutation` takes a seeded sample of the changes that mutmut makes in `impl/raft`.
+Each gets the runs of `ionian refine impl raft`, up to the first divergence. One that is labelled harmless gets only the first seed.
+Of {run} mutants, {harmful} count as changing safety or progress: all but the survivors of other classes.
+The command finds {found} of them ({share:.1%}); at first try it found {first} ({first_share:.1%}).
+
+{table}
+
+The classes are model-labelled: [each survivor, with its reason](../benchmarks/mutation/survivors.toml).
+Mutants that diverge were not labelled. Many mechanical changes are crude, and raise an error in the first run.
+So this share says less about subtle mistakes than the [blind trials](evidence.md) do.
+"""
+
+
+@dataclass
+class Result:
+    """What is known of one mutant."""
+
+    place: str
+    change: list[str]
+    outcome: str = trial.SURVIVES
+    seeds: int = 0
+    by: str = ""
+    missed_at_first: bool = False
+    """Whether it was tried again, after a change of the checker."""
+
+
+def read_results(file: Path = RESULTS) -> dict[str, Result]:
+    """The results so far, by the names of the mutants."""
+    stored = json.loads(file.read_text(encoding="utf-8")) if file.exists() else {}
+    return {name: Result(**fields) for name, fields in stored.items()}
+
+
+def read_classes() -> dict[str, str]:
+    """The class of each labelled survivor."""
+    classes = {}
+    for kind, reasons in tomllib.loads(SURVIVORS.read_text(encoding="utf-8")).items():
+        classes |= dict.fromkeys(reasons, kind)
+    return classes
+
+
+def section(results: dict[str, Result], classes: dict[str, str]) -> str:
+    """The figures, in Markdown."""
+    rows = Counter[str]()
+    harmful = 0
+    for name, result in results.items():
+        kind = classes.get(name, "not labelled")
+        harmful += result.outcome != trial.SURVIVES or kind in HARMFUL
+        rows[_row(result, kind)] += 1
+    found = [result for result in results.values() if result.outcome == trial.DIVERGES]
+    first = sum(not result.missed_at_first for result in found)
+    return SECTION.format(
+        run=len(results),
+        harmful=harmful,
+        found=len(found),
+        share=len(found) / max(1, harmful),
+        first=first,
+        first_share=first / max(1, harmful),
+        table=table(["result", "mutants"], [(row, str(rows[row])) for row in sorted(rows)]),
+    )
+
+
+def _row(result: Result, kind: str) -> str:
+    if result.outcome == trial.SURVIVES:
+        return f"survives {result.seeds} of {SEEDS} seeds: {kind}"
+    if result.outcome == trial.NO_VERDICT:
+        return f"no verdict: {result.by}"
+    judged = result.by in ("RefinementViolation", "BrokenDuty", "Stuck")
+    return "diverges: " + ("breaks a rule, or gets stuck" if judged else "raises an error")
+
+
+def _save(results: dict[str, Result]) -> None:
+    lines = [f'"{name}": {json.dumps(asdict(result))}' for name, result in results.items()]
+    unfinished = RESULTS.with_suffix(".part")
+    unfinished.write_text("{\n" + ",\n".join(lines) + "\n}\n", encoding="utf-8")
+    unfinished.replace(RESULTS)
+
+
+def measure(results: dict[str, Result], size: int, seed: int, most_seeds: int) -> dict[str, Result]:
+    """Make the trials that are missing, and save each at once. Returns the sample's results."""
+    from benchmarks.mutation.sample import shuffled  # noqa: PLC0415  # needs the extra
+
+    files = sorted((ROOT / "impl" / "raft").glob("*.py"))
+    unchanged = trial.run(files[0].name, files[0].read_text(encoding="utf-8"), range(_FIRST_SEEDS))
+    if unchanged.outcome != trial.SURVIVES:
+        raise BenchmarkError("the unchanged code fails; see ionian refine impl raft")
+    mutants = shuffled(files, seed)
+    print(f"a sample of {size} from {len(mutants):,} mutants", flush=True)
+    sample = {}
+    for mutant in mutants[:size]:
+        place = f"{mutant.file.stem}.{mutant.function}"
+        sample[mutant.name] = results.get(mutant.name) or Result(place, mutant.change())
+    for seeds in (_FIRST_SEEDS, most_seeds):
+        for mutant in mutants[:size]:
+            result = sample[mutant.name]
+            harmless = read_classes().get(mutant.name, "not labelled") not in HARMFUL
+            if result.outcome != trial.SURVIVES or result.seeds >= seeds:
+                continue
+            if result.seeds and harmless:
+                continue
+            tried = trial.run(mutant.file.name, mutant.source(), range(result.seeds, seeds))
+            result.outcome, result.seeds, result.by = tried
+            print(mutant.name, result.place, result.outcome, result.by, flush=True)
+            _save(sample)
+    return sample
+
+
+def main() -> int:
+    """The command line."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--size", type=int, default=200, help="the number of mutants")
+    parser.add_argument("--seed", type=int, default=0, help="of the sample")
+    parser.add_argument("--seeds", type=int, default=SEEDS, help="at most so many for a mutant")
+    parser.add_argument("--again", action="store_true", help="forget the stored results")
+    parser.add_argument("--retry", nargs="+", default=[], metavar="NAME", help="after a mend")
+    parser.add_argument("--write", action="store_true", help="replace the section of the page")
+    asked = parser.parse_args()
+    if find_spec("mutmut") is None:
+        parser.error('mutmut is missing; run pip install -e ".[mutation]"')
+    results = {} if asked.again else read_results()
+    for name in asked.retry:
+        if name not in results:
+            parser.error(f"--retry {name}: {RESULTS.name} has no such mutant")
+        results[name] = Result(results[name].place, results[name].change, missed_at_first=True)
+    try:
+        text = section(measure(results, asked.size, asked.seed, asked.seeds), read_classes())
+    except BenchmarkError as error:
+        parser.error(str(error))
+    if asked.write:
+        page = with_section(PERFORMANCE.read_text(encoding="utf-8"), text)
+        PERFORMANCE.write_text(page, encoding="utf-8")
+    print(text)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
