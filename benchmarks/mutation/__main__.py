@@ -35,7 +35,7 @@ The command finds {found} of them ({share:.1%}); at first try it found {first} (
 
 The classes are model-labelled: [each survivor, with its reason](../benchmarks/mutation/survivors.toml).
 Mutants that diverge were not labelled. Many mechanical changes are crude, and raise an error in the first run.
-So this share says less about subtle mistakes than the [blind trials](evidence.md) do.
+So this share says less about subtle mistakes than [the first tries on unseen changes](evidence.md#tested) do.
 """
 
 

@@ -306,5 +306,5 @@ def _refuse_unreadable(error: Exception) -> None:
     """Raise IonianError if the checker itself has missed an attribute of a node: this says nothing about the implementation."""
     frame = traceback.extract_tb(error.__traceback__)[-1]
     place = shown_place(frame.filename, frame.lineno or 0)
-    if isinstance(error, AttributeError) and place.startswith("conformance/"):
+    if isinstance(error, AttributeError) and error.obj is not None and place.startswith("conformance/"):
         raise IonianError(f"{type(error.obj).__name__} has no attribute `{error.name}`, which {place} reads. Restore it, or change that line") from error
