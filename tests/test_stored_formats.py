@@ -1,4 +1,4 @@
-"""Files that b66f991 wrote must open for good. Never write them again with a later version."""
+"""Files that a release wrote must open for good. Never write them again with a later version."""
 
 import json
 import shutil
@@ -20,10 +20,11 @@ STORED = Path(__file__).parent / "data" / "stored" / "b66f991"
         ("search-plain", "paxos --ballots 2", (3921, 23466, 16)),
         ("search-symmetry", "paxos --ballots 2 --symmetry", (443, 2681, 16)),
         ("search-symmetry-eager", "raft --index 1", (11292, 87238, 34)),
+        ("../0.2.0/search-symmetry-eager", "raft --index 1", (11292, 87238, 34)),
     ],
 )
 def test_a_search_that_stopped_at_depth_8_ends_with_equal_figures(folder, spec, figures, tmp_path):
-    saved = shutil.copytree(STORED / folder, tmp_path / folder)
+    saved = shutil.copytree(STORED / folder, tmp_path / "search")
     written = tmp_path / "result.json"
     assert run(["check", *spec.split(), "--resume", str(saved), "--json", str(written)]) == 0
     result = json.loads(written.read_text())

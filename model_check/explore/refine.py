@@ -12,6 +12,7 @@ from model_check.behaviour.verdict import EngineError
 from model_check.explore.check import Result, search
 from model_check.explore.contract import Options, Progress, Save
 from model_check.explore.interpreter import RefinementMapping
+from model_check.explore.spec_digest import spec_digest
 from spec.language import IonianError, Protocol, State, ir
 
 
@@ -42,12 +43,16 @@ class RefinementResult(Result):
 def mapping_to(protocol: type[Protocol], abstract: type[Protocol]) -> ir.Refinement:
     """The refinement mapping from a protocol to an abstract one. Raises IonianError if there is none."""
     for found in protocol.ir.refinements:
-        # A file that Python has imported is another module when a command names its path.
-        if found.target is abstract or getattr(found.target, "syntax_tree", None) is abstract.syntax_tree:
+        if found.target is abstract or _is_copy(found.target, abstract):
             return found
     there = ", ".join(r.target.__name__ for r in protocol.ir.refinements)
     others = f" (it maps to {there})" if there else ""
     raise IonianError(f"{protocol.ir.name} has no refinement mapping to {abstract.ir.name}{others}; write one with @refines({abstract.ir.name})")
+
+
+def _is_copy(one: type[Protocol], other: type[Protocol]) -> bool:
+    """A file that Python has imported is another module when a command names its path."""
+    return one.ir.place == other.ir.place and spec_digest(one) == spec_digest(other)
 
 
 def refused_images(protocol: Protocol, mapping: str, trace: Trace) -> tuple[State, ...]:

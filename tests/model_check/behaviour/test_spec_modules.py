@@ -14,6 +14,7 @@ from ionian.cli.watch import _texts
 from model_check.behaviour.specs import file_of, find_protocol
 from model_check.explore.refine import mapping_to
 from model_check.prove.houdini import with_templates
+from spec.language.source import tree_of_text
 
 COUNTER = """
 from ionian import *
@@ -125,5 +126,7 @@ def test_relative_imports(folder, is_package, head, tmp_path):
 
 
 def test_a_shipped_spec_by_its_path_is_the_target_of_a_mapping():
+    find_protocol("voting")
+    tree_of_text.cache_clear()  # as after many other specs
     by_path = find_protocol(str(file_of("consensus")))
     assert mapping_to(find_protocol("voting"), by_path).target is find_protocol("consensus")
