@@ -38,7 +38,8 @@ _PAGE = """\
 
 A scope of Raft is nodes/terms/entries, one of Paxos acceptors/ballots/values. A *search* has one worker and optimized code, and
 leaves out preparing and the audit. A *command* runs from start to exit on all cores; a cold one has an empty cache.
-Short runs are repeated, and give their median.
+Short runs are repeated, and give their median. The gain of a second worker varies much between runs: both cores stay busy,
+but the same search costs more processor time.
 
 {rows}
 """

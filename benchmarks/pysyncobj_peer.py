@@ -29,27 +29,27 @@ def version() -> str:
     return "not found" if missing() else metadata.version("pysyncobj")
 
 
-def rate(window: int, seconds: float) -> float:
+def rate(window: int, seconds: float, batches: bool = True) -> float:
     """Commands a second of wall time. `window` is the number of outstanding commands; the measurement takes `seconds`."""
     with ExitStack() as sockets:
         ports = [sockets.enter_context(socket.create_server(("localhost", 0))).getsockname()[1] for _ in range(3)]
     with multiprocessing.get_context("spawn").Pool(len(ports)) as pool:
         try:
-            return pool.imap_unordered(partial(_serve, window, seconds, ports), ports).next(_LONGEST + seconds)
+            return pool.imap_unordered(partial(_serve, window, seconds, batches, ports), ports).next(_LONGEST + seconds)
         except multiprocessing.TimeoutError:
             raise BenchmarkError(f"PySyncObj had no result after {_LONGEST} s") from None
         except Exception as error:
             raise BenchmarkError(f"a process of PySyncObj failed: {error!r}") from None
 
 
-def _serve(window: int, seconds: float, ports: list[int], own: int) -> float:
+def _serve(window: int, seconds: float, batches: bool, ports: list[int], own: int) -> float:
     """Run one of the processes. Only the leader returns, with its rate."""
     from pysyncobj import SyncObj, SyncObjConf, replicated  # noqa: PLC0415  # the peer may not be installed
 
     class Counter(SyncObj):
         def __init__(self) -> None:
             others = [f"localhost:{port}" for port in ports if port != own]
-            super().__init__(f"localhost:{own}", others, SyncObjConf(autoTick=False, appendEntriesUseBatch=window > 1, connectionRetryTime=0.1))
+            super().__init__(f"localhost:{own}", others, SyncObjConf(autoTick=False, appendEntriesUseBatch=batches and window > 1, connectionRetryTime=0.1))
             self.total = 0
 
         @replicated

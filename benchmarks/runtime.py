@@ -26,7 +26,8 @@ _PAGE = """\
 `python -m benchmarks.runtime [rate] [latency] [failover] [growth] [snapshot]`. {machine}
 
 Three processes on loopback share the cores and one disk (`TMPDIR`), with default options; every write is synced. Commands have 16 bytes, and are
-submitted in the leader's process. PySyncObj takes part if it is installed; it writes nothing to disk. The round trip is between two processes with
+submitted in the leader's process. PySyncObj takes part if it is installed; it writes nothing to disk, and runs with and without batches: the better rate counts.
+The round trip is between two processes with
 blocking sockets; the fsync follows an append, with no other writer.
 
 {rows}
@@ -64,7 +65,8 @@ def rate(found: Found) -> None:
 
 
 def _peer(found: Found, window: int, seconds: float, ours: float) -> None:
-    theirs = max(pysyncobj_peer.rate(window, seconds), 1)
+    # With batches it waits for a timer, which costs much if few commands are outstanding.
+    theirs = max(1, *(pysyncobj_peer.rate(window, seconds, batches) for batches in (True, False)))
     figure = f"{theirs:,.0f} commands/s; ratio {ours / theirs:.1f}"
     found.rows.append((f"PySyncObj, {window:,} outstanding", figure))
     found.aim(f"{window} outstanding: 3 times PySyncObj", ours / theirs, ours >= 3 * theirs)
