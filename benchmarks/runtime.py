@@ -26,9 +26,8 @@ _PAGE = """\
 `python -m benchmarks.runtime [rate] [latency] [failover] [growth] [snapshot]`. {machine}
 
 Three processes on loopback share the cores and one disk (`TMPDIR`), with default options; every write is synced. Commands have 16 bytes, and are
-submitted in the leader's process. PySyncObj takes part if it is installed; it writes nothing to disk, and runs with and without batches: the better rate counts.
-The round trip is between two processes with
-blocking sockets; the fsync follows an append, with no other writer.
+submitted in the leader's process. PySyncObj takes part if it is installed; it writes nothing to disk, and runs with and without batches:
+the better rate counts. The round trip is between two processes with blocking sockets; the fsync follows an append, with no other writer.
 
 {rows}
 """
