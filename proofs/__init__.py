@@ -1,4 +1,4 @@
-"""Why Voting, Paxos and Raft are safe for clusters of any size: lemmas, each with its reason in words, each checked by Z3.
+"""Why Voting, Paxos, Multi-Paxos and Raft are safe for clusters of any size: lemmas, each with its reason in words, each checked by Z3.
 
 A proof extends a spec with lemmas. The initial states satisfy every lemma, and every step preserves them. The safety properties
 follow. `README.md` explains the lemmas of Raft; `trusted-base.md` says what one has to believe. How the solver is used stands
@@ -14,7 +14,7 @@ raft` writes it anew, with as few lemmas as possible.
 
 Also in this folder:
 
-- `voting.py`, `paxos.py`: the lemmas of Voting and Paxos.
+- `voting.py`, `paxos.py`, `multi_paxos.py`: the lemmas of Voting, Paxos and Multi-Paxos.
 - `raft_logs.py`: Raft's lemmas about votes and logs.
 - `deployed_raft.py`, `any_raft.py`: the proofs of the specs that code and traces are compared with. Their lemmas stand in `deployed/`.
 - `ledger.py`, `study.py`, `examples.py`, `second_solver.py`: write the ledgers and the pages of this folder.
@@ -30,7 +30,7 @@ from spec.language import Protocol, SpecError
 OF_THE_PAPERS = {"paxos": "PaxosProof", "raft": "RaftProof", "voting": "VotingProof"}
 """The proofs that `README.md` and `examples.md` explain."""
 
-SHIPPED = OF_THE_PAPERS | {"deployed-raft": "DeployedRaftProof", "any-raft": "AnyRaftProof"}
+SHIPPED = OF_THE_PAPERS | {"deployed-raft": "DeployedRaftProof", "any-raft": "AnyRaftProof", "multi-paxos": "MultiPaxosProof"}
 """The shipped proofs: the spec's name, and the class in the module of that name."""
 
 

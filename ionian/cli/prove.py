@@ -67,8 +67,8 @@ def prove(
 ) -> int:
     """Prove a spec for clusters of any size.
 
-    SPEC is `paxos`, `raft`, `deployed-raft`, `any-raft`, `voting`, or path/to/file.py:ClassName: a protocol with lemmas. Z3 shows that the initial states
-    satisfy every lemma, and that every action preserves every lemma. Each such pair of an action and a lemma is an obligation.
+    SPEC is `paxos`, `multi-paxos`, `raft`, `deployed-raft`, `any-raft`, `voting`, or path/to/file.py:ClassName: a protocol with lemmas. Z3 shows that the
+    initial states satisfy every lemma, and that every action preserves every lemma. Each such pair of an action and a lemma is an obligation.
 
     Where an obligation stays open, the report shows a step of a small cluster that breaks the lemma. The state before that step may be
     unreachable, so an open obligation is not a violation. Before PROVED, CPython searches small scopes for a violation.

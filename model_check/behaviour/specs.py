@@ -19,7 +19,7 @@ GROUPS = {
         "raft": "Raft, as in Figure 2",
         "paxos": "Single-Decree Paxos",
     },
-    "Closer to real systems; raft < deployed-raft < any-raft are all proved": {
+    "Closer to real systems; proved: raft < deployed-raft < any-raft, multi-paxos": {
         "deployed-raft": "raft + what impl/raft adds",
         "any-raft": "... + what other Rafts do",
         "etcd-raft": "Raft as in etcd's library",

@@ -1,0 +1,129 @@
+"""Why Multi-Paxos is safe: an inductive invariant of `spec/multi_paxos.py`, for any number of slots.
+
+It is the argument of `paxos.py`, once for each slot. The slots share one thing, an acceptor's
+`max_bal`. A vote in another slot can only raise it, and no lemma minds a higher `max_bal`.
+Lamport, "Paxos Made Simple" (2001), sections 2.2 and 3.
+"""
+
+from __future__ import annotations
+
+from spec.consensus import Value
+from spec.consensus_log import Slot
+from spec.language import Option, lemma, quorums
+from spec.multi_paxos import Accepted, MultiPaxos
+from spec.paxos import Proposal
+from spec.voting import Acceptor, Ballot
+
+
+class MultiPaxosProof(MultiPaxos):
+    """Multi-Paxos with the lemmas of its proof."""
+
+    order = (Slot, Ballot, Acceptor, Value)
+    theorems = ("agreement",)
+
+    # --- Definitions
+
+    def was_cast(self, a: Acceptor, s: Slot, vote: Option[Proposal]) -> bool:
+        """Whether a has cast a vote in slot s, if it is one."""
+        return vote is None or Accepted(a, vote.ballot, s, vote.value) in self.accepteds
+
+    def reaches(self, vote: Option[Proposal], b: Ballot) -> bool:
+        """Whether there is a vote, in ballot b or later."""
+        return vote is not None and b <= vote.ballot
+
+    def will_never_vote(self, a: Acceptor, b: Ballot, s: Slot, v: Value) -> bool:
+        """Whether a has left ballot b behind without a vote for v in slot s."""
+        has_left = not self.at_most(self.max_bal[a], b)
+        return has_left and Accepted(a, b, s, v) not in self.accepteds
+
+    # --- Acceptors
+
+    @lemma("acceptors")
+    def promises_bind(self) -> bool:
+        """After an acceptor promises a ballot, its `max_bal` is never below that ballot.
+
+        One `max_bal` serves all slots. So `phase_2b` rejects a lower ballot in every slot, also in
+        one that nobody had used when the promise was made.
+        """
+        return all(not self.below(self.max_bal[m.acceptor], m.ballot) for m in self.promises)
+
+    @lemma("acceptors")
+    def votes_bind(self) -> bool:
+        """After a vote, neither the acceptor's `max_bal` nor its `max_vote` for the slot is ever in a lower ballot.
+
+        So `max_vote`, which `phase_1b` reports, is the acceptor's highest vote in the slot.
+        """
+        return all(
+            not self.below(self.max_bal[m.acceptor], m.ballot)
+            and self.reaches(self.max_vote[m.acceptor, m.slot], m.ballot)
+            for m in self.accepteds
+        )
+
+    @lemma("acceptors")
+    def last_vote_was_cast(self) -> bool:
+        """If an acceptor's `max_vote` for a slot names a vote, the acceptor has cast it in this slot.
+
+        A promise reports `max_vote`, so a promise reports only real votes.
+        """
+        return all(self.was_cast(a, s, self.max_vote[a, s]) for a in Acceptor for s in Slot)
+
+    # --- Proposals
+
+    @lemma("proposals")
+    def one_proposal_per_ballot_and_slot(self) -> bool:
+        """In one ballot, at most one value is proposed for a slot.
+
+        Otherwise two values could be chosen in the same ballot. A leader may propose for many
+        slots in its ballot, but for each only once.
+        """
+        return all(
+            m.value == n.value
+            for m in self.accepts
+            for n in self.accepts
+            if m.ballot == n.ballot and m.slot == n.slot
+        )
+
+    @lemma("proposals")
+    def promises_report_votes(self) -> bool:
+        """If a promise reports a vote for a slot, its acceptor has cast it there, in a lower ballot.
+
+        So the value that `phase_2a` adopts was proposed before, and was safe then.
+        """
+        return all(
+            self.was_cast(m.acceptor, m.slot, m.highest_vote)
+            and (m.highest_vote is None or m.highest_vote.ballot < m.ballot)
+            for m in self.promises
+        )
+
+    @lemma("proposals")
+    def promises_report_the_highest(self) -> bool:
+        """For each slot, a promise reports the acceptor's highest vote below the promised ballot.
+
+        The report stays true, because the acceptor votes in no lower ballot afterwards. This is
+        why a leader needs phase 1 only once, however many slots it fills later.
+        """
+        return all(
+            self.reaches(m.highest_vote, n.ballot)
+            for m in self.promises
+            for n in self.accepteds
+            if m.acceptor == n.acceptor and m.slot == n.slot and n.ballot < m.ballot
+        )
+
+    # --- Safety
+
+    @lemma("safety")
+    def proposals_are_safe(self) -> bool:
+        """If a value is proposed for a slot, no quorum has chosen or can still choose another value there in a lower ballot.
+
+        This is the invariant P2c of section 2.2, for each slot. `agreement` follows: two chosen
+        values were both proposed, and the proposal in the higher ballot excludes the other value.
+        """
+        return all(
+            any(self.will_never_vote(a, b, m.slot, v) for a in q)
+            for m in self.accepts
+            for b in Ballot
+            if b < m.ballot
+            for v in Value
+            if v != m.value
+            for q in quorums(Acceptor)
+        )

@@ -1,0 +1,111 @@
+"""`ionian prove multi-paxos` proves the spec of `impl/multi_paxos`, and needs each of its rules."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+
+import pytest
+import z3
+
+from conformance.multi_paxos.scenarios import RUNS
+from ionian import Scope, check
+from ionian.cli.main import run
+from model_check.prove.ledger import read_ledger, redundant, users_of
+from model_check.prove.obligations import Obligation, Query, obligations_of
+from model_check.prove.prover import Limits, Prover
+from proofs.multi_paxos import MultiPaxosProof
+from proofs.second_solver import opinions
+from spec.multi_paxos import MultiPaxos
+
+LEMMAS = [p.name for p in MultiPaxosProof.ir.properties if p.topic]
+OPEN_WITHOUT = {
+    "one value per ballot and slot": Obligation("phase_2a", "one_proposal_per_ballot_and_slot"),
+    "promises from a quorum": Obligation("phase_2a", "proposals_are_safe"),
+    "adopt the value of the highest vote": Obligation("phase_2a", "proposals_are_safe"),
+    "report the highest vote": Obligation("phase_1b", "promises_report_the_highest"),
+    "keep the promise": Obligation("phase_2b", "promises_bind"),
+}
+
+
+def proved(tmp_path, *arguments):
+    path = tmp_path / "proof.json"
+    status = run(["prove", "multi-paxos", *arguments, "--jobs", "1", "--json", str(path)])
+    return status, json.loads(path.read_text())
+
+
+def test_the_proof_adds_only_lemmas_to_the_spec_of_the_implementation():
+    assert MultiPaxosProof.__bases__ == (RUNS.spec,) == (MultiPaxos,)
+    proof, spec = MultiPaxosProof.ir, MultiPaxos.ir
+    for part in ("variables", "init", "actions", "refinements"):
+        assert getattr(proof, part) == getattr(spec, part)
+    assert {p for p in proof.properties if not p.topic} == set(spec.properties)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [0, *(pytest.param(n, marks=pytest.mark.long) for n in (1, 2, 3, 4))])
+def test_all_properties_and_the_refinement_are_proved(seed, tmp_path, capsys):
+    status, found = proved(tmp_path, "--seed", str(seed))
+    assert (status, found["verdict"], found["not_checked"]) == (0, "proved", [])
+    assert len(found["obligations"]) == len(obligations_of(MultiPaxosProof))
+    out = capsys.readouterr().out
+    assert "\nproperties: agreement, validity, stability, refinement of ConsensusLog\n" in out
+    assert out.endswith("for any cluster size and number of ballots, slots, values and messages\n")
+
+
+def test_the_listing_names_the_proof(capsys):
+    assert run(["list", "multi-paxos"]) == 0
+    assert "ionian prove multi-paxos " in capsys.readouterr().out
+
+
+def test_the_ledger_knows_every_obligation_and_uses_every_lemma():
+    hints = read_ledger(MultiPaxosProof)
+    assert list(hints) == obligations_of(MultiPaxosProof)
+    assert redundant(MultiPaxosProof, hints) == []
+
+
+@pytest.mark.slow
+def test_the_lemmas_hold_and_change_no_count():
+    result = check(MultiPaxosProof(Scope(acceptor=2, ballot=2, slot=2, value=1)), engine="interpreter")
+    assert (result.verdict, result.distinct_states) == ("holds", 841)
+
+
+def test_every_rule_is_removed_below():
+    assert set(OPEN_WITHOUT) == {rule for _, rule in MultiPaxos.ir.rules}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("rule", "obligation"), OPEN_WITHOUT.items())
+def test_without_a_rule_a_step_breaks_a_lemma(rule, obligation, tmp_path):
+    selection = ("--action", obligation.action, "--lemma", obligation.lemma)
+    status, found = proved(tmp_path, "--without", rule, *selection)
+    assert (status, found["verdict"]) == (3, "not_proved")
+    (entry,) = found["obligations"]
+    steps = entry["counterexample_to_induction"]["steps"]
+    assert [step["action"] for step in steps] == [obligation.action]
+
+
+@pytest.mark.slow
+def test_the_lemmas_exclude_no_action():
+    prover = Prover(MultiPaxosProof, frozenset(), Limits())
+    everything = (*prover.encoding.lemmas, *prover.encoding.theorems)
+    for action in MultiPaxos.ir.actions:
+        paths, _ = prover.encoding.paths(action.name)
+        queries = [Query(tuple(path.facts), z3.BoolVal(True)) for path in paths]
+        assert any(prover.check(query, everything, 0.5) != z3.unsat for query in queries)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", LEMMAS)
+def test_without_a_lemma_an_obligation_is_open(name, monkeypatch):
+    hints = read_ledger(MultiPaxosProof)
+    others = tuple(p for p in MultiPaxosProof.ir.properties if p.name != name)
+    monkeypatch.setattr(MultiPaxosProof, "ir", replace(MultiPaxosProof.ir, properties=others))
+    prover = Prover(MultiPaxosProof, frozenset(), Limits(timeout=4.0))
+    assert not all(prover.discharge(o, hints[o]).discharged for o in users_of(name, hints))
+
+
+@pytest.mark.slow
+def test_the_second_solver_confirms_every_query():
+    pytest.importorskip("cvc5", reason="cvc5 is not installed: pip install -e '.[second-solver]'")
+    assert {found.answer for found in opinions(MultiPaxosProof)} == {"unsat"}
