@@ -1,6 +1,6 @@
 """The public names of Ionian, and the command `ionian`.
 
-`from ionian import Protocol, Scope, action, require, check, assert_holds`: a spec or a test of your own needs this one import.
+`from ionian import Protocol, Scope, action, require, check, lemma, prove`: a spec, a proof or a test of your own needs this one import.
 `from ionian import Replica` replicates an object of yours. The modules behind these names may change.
 
 `__main__.py` starts the command. It is small and imports nothing heavy, so that Ctrl-C and SIGTERM are handled from the first
@@ -40,6 +40,9 @@ if TYPE_CHECKING:
     from impl.runtime.replica.salvaging import salvage as salvage
     from impl.runtime.replica.status import Status as Status
     from impl.runtime.testing.simulated import assert_replicates as assert_replicates
+    from ionian.report.proving import ProofResult as ProofResult
+    from ionian.report.proving import assert_proved as assert_proved
+    from ionian.report.proving import prove as prove
     from ionian.report.testing import assert_holds as assert_holds
     from model_check.behaviour.trace import Trace as Trace
     from model_check.explore.check import Result as Result
@@ -52,6 +55,9 @@ if TYPE_CHECKING:
 
 _PLACES = {
     "assert_holds": "ionian.report.testing",
+    "ProofResult": "ionian.report.proving",
+    "assert_proved": "ionian.report.proving",
+    "prove": "ionian.report.proving",
     "Trace": "model_check.behaviour.trace",
     "Result": "model_check.explore.check",
     "check": "model_check.explore.check",

@@ -16,5 +16,5 @@ Modules:
 - `lanes.py`, `style.css`: how lanes look.
 - `page.py`, `recording.py`: the page of a trace, and the run of an implementation on it.
 - `terminal.py`: keeps users' escape codes from the terminal.
-- `testing.py`: `assert_holds`.
+- `testing.py`, `proving.py`: `assert_holds`, `prove` and `assert_proved`, for users' tests.
 """

@@ -25,6 +25,9 @@ _SPAWN = multiprocessing.get_context("spawn")
 _STOPS = (signal.SIGINT, signal.SIGTERM)
 """The signals that end a run in good order."""
 
+IN_THIS_PROCESS = -1
+"""In the place of a number of jobs: start no process. Then the task need not be picklable."""
+
 
 @dataclass(frozen=True)
 class Task:
@@ -146,6 +149,11 @@ def _ending(status: int | None) -> str:
 
 def discharge_all(task: Task, obligations: Sequence[Obligation], jobs: int, progress: Callable[[Discharge], None]) -> None:
     """Discharge obligations in several processes. `progress` receives each outcome as it comes. No process outlives the call."""
+    if jobs == IN_THIS_PROCESS:
+        prover = Prover(task.load(), task.without, task.limits)
+        for obligation in obligations:
+            progress(_discharge(prover, obligation, task.hints.get(obligation)))
+        return
     waiting = list(reversed(obligations))
     workers: list[Worker] = []
     try:
