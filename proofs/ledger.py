@@ -1,7 +1,9 @@
-"""Writes a proof's ledger anew: `python -m proofs.ledger raft`.
+"""Writes a proof's ledger and its wrong steps anew: `python -m proofs.ledger raft`.
 
-The ledger keeps a small support for each path of each obligation: only the lemmas that the solver needs. A support of the present
-ledger stays if it still works quickly with every seed. Otherwise a new one is searched, and made smaller lemma by lemma.
+The ledger keeps a small support for each path of each obligation. A support of the present ledger
+stays if it still works quickly with every seed; otherwise a new one is searched. Then each lemma of
+a support gets a step that goes wrong without it, or is left out (`model_check/prove/minimal.py`).
+Steps that CPython still confirms are kept, so a run goes on where the last one ran out of time.
 """
 
 from __future__ import annotations
@@ -13,16 +15,21 @@ import click
 import z3
 
 from model_check.behaviour.files import write_file
-from model_check.prove.ledger import inherited_hints, ledger_of, ledger_text, read_ledger, redundant
+from model_check.prove.ledger import inherited_hints, ledger_of, ledger_text, redundant
+from model_check.prove.minimal import Minimizer
+from model_check.prove.needs import Needs
 from model_check.prove.obligations import Obligation, Query, obligations_of, untouched
 from model_check.prove.proof import check_provable
 from model_check.prove.prover import Discharge, Limits, Prover, Support
+from model_check.prove.wrong_steps import Question, WrongStep, inherited_steps, steps_file_of, steps_text
 from proofs import find_proof
 from spec.language import Protocol
 
-QUICK, SMALL, PATIENCE = 0.5, 8, 2.0
-"""A support in the ledger is kept where it takes at most so many seconds (of the processor); one of more lemmas than is small is made smaller
-first. Each attempt to leave one out may take some seconds' steps of the solver, so the machine may be busy."""
+QUICK, PATIENCE = 1.0, 2.0
+"""A support in the ledger is kept where it takes at most so many seconds (of the processor). Each attempt to leave a lemma out of a new one
+may take some seconds' steps of the solver, so the machine may be busy."""
+SEEDS = 3
+"""A support becomes smaller only if it then serves with so many seeds."""
 
 
 class Search:
@@ -48,11 +55,9 @@ class Search:
         """A quick support from which nothing can be left out, else the quickest; None where there is none."""
         usable = {*self.prover.usable(obligation), *self.prover.encoding.totality}
         if known is not None and set(known) <= usable:
-            # What is small already was made minimal before.
-            kept = known if len(known) <= SMALL else self.prover.minimal(query, known, PATIENCE)
-            seconds = self.slowest(query, kept, PATIENCE)
+            seconds = self.slowest(query, known, PATIENCE)
             if seconds is not None and seconds <= QUICK:
-                return kept, seconds
+                return known, seconds
         best: tuple[Support, float] | None = None
         for support in (*self.prover.attempts(query, obligation, known), self.prover.everything(obligation)):
             if self.prover.check(query, support, self.prover.limits.timeout / 2) != z3.unsat:
@@ -87,25 +92,71 @@ def worth_keeping(protocol: type[Protocol], outcomes: list[Discharge]) -> list[D
     return [f for f in outcomes if f.obligation not in needless and inherited.get(f.obligation) != f.support]
 
 
+def find_supports(needs: Needs, search: Search) -> list[Discharge]:
+    """Give each obligation a support that works. Returns the outcomes of those that stay open."""
+    hints, needs.outcomes = needs.outcomes, {}
+    still_open = []
+    for obligation in obligations_of(needs.protocol):
+        found = search.discharge(obligation, hints.get(obligation))
+        if found.discharged:
+            needs.outcomes[obligation] = found
+        else:
+            still_open.append(found)
+        if not found.discharged or found.seconds > 1:
+            click.echo(f"{obligation.action}/{obligation.lemma}: {found.result}, {found.seconds:.1f} s, {sum(map(len, found.support))} lemmas")
+    return still_open
+
+
+def find_steps(needs: Needs, minimizer: Minimizer, may_drop: bool) -> None:
+    """Find the wrong steps, the cheap ones first. With `may_drop`, supports become smaller."""
+    links = [(o, lemma) for o in needs.outcomes for lemma in needs.used_by(o)]
+    examples = {name: needs.example(name) for name in needs.stated}
+    left = [link for link in links if not minimizer.show(*link, minimizer.ladder[:1])]
+    if may_drop:
+        left = [link for link in left if not minimizer.drop(*link)]
+    for sizes in minimizer.ladder if may_drop else minimizer.ladder[1:]:
+        left = [link for link in left if not minimizer.show(*link, [sizes])]
+    for name, example in examples.items():
+        if example is None or example is not needs.example(name):
+            minimizer.illustrate(name)
+    shown = {step.question.rule for step in needs.without_rules()}
+    for rule, _ in needs.protocol.ir.rules:
+        if rule not in shown:
+            minimizer.remove(rule)
+
+
+def steps_to_keep(needs: Needs) -> list[WrongStep]:
+    """The steps of all links, examples and rules, except those that the proof inherits."""
+    direct = [Question(o, (lemma,)) for o in needs.outcomes for lemma in needs.used_by(o)]
+    found = [*map(needs.step, direct), *map(needs.example, needs.stated), *needs.without_rules()]
+    steps = {step.question: step.as_data() for step in found if step is not None}
+    inherited = inherited_steps(needs.protocol)
+    return [step for step in steps.values() if step not in inherited]
+
+
 @click.command()
 @click.argument("spec")
 @click.option("--seeds", type=click.IntRange(min=1), default=1, show_default=True, help="A support must serve with seeds 0, 1, ...")
-def main(spec: str, seeds: int) -> None:
-    """Search the supports of SPEC's obligations, and write its ledger."""
+@click.option("--seconds", type=click.IntRange(min=0), default=600, show_default=True, help="Processor time for steps and smaller supports.")
+@click.option("--only-steps", is_flag=True, help="Leave the ledger as it is.")
+def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
+    """Search the supports of SPEC's obligations and the steps that need them, and write both files."""
     protocol = find_proof(spec)
     check_provable(protocol)
-    search, hints = Search(Prover(protocol, frozenset(), Limits()), seeds), read_ledger(protocol)
-    outcomes = []
-    for obligation in obligations_of(protocol):
-        found = search.discharge(obligation, hints.get(obligation))
-        outcomes.append(found)
-        if not found.discharged or found.seconds > 1:
-            click.echo(f"{obligation.action}/{obligation.lemma}: {found.result}, {found.seconds:.1f} s, {sum(map(len, found.support))} lemmas")
-    unused = redundant(protocol, {f.obligation: f for f in outcomes})
-    if unused:
-        click.echo(f"redundant (no obligation of another lemma uses them): {', '.join(unused)}")
-    write_file(ledger_of(protocol), ledger_text(protocol, worth_keeping(protocol, outcomes), search.prover.limits.seed))
-    click.echo(f"{ledger_of(protocol)}: {sum(f.discharged for f in outcomes)} of {len(outcomes)} obligations proved")
+    needs, prover = Needs(protocol), Prover(protocol, frozenset(), Limits())
+    still_open = [] if only_steps else find_supports(needs, Search(prover, seeds))
+    end = time.process_time() + seconds
+    find_steps(needs, Minimizer(needs, prover, lambda: time.process_time() > end, max(seeds, SEEDS)), not only_steps)
+    if not only_steps:
+        outcomes = [*needs.outcomes.values(), *still_open]
+        if unused := redundant(protocol, needs.outcomes):
+            click.echo(f"redundant (no obligation of another lemma uses them): {', '.join(unused)}")
+        write_file(ledger_of(protocol), ledger_text(protocol, worth_keeping(protocol, outcomes), prover.limits.seed))
+        click.echo(f"{ledger_of(protocol)}: {len(needs.outcomes)} of {len(outcomes)} obligations proved")
+    write_file(steps_file_of(protocol), steps_text(protocol, steps_to_keep(needs)))
+    links = [needs.link(o, lemma) for o in needs.outcomes for lemma in needs.used_by(o)]
+    needed = sum(link.needed for link in links)
+    click.echo(f"{steps_file_of(protocol)}: a step shows {needed} of {len(links)} uses of a lemma to be needed")
 
 
 if __name__ == "__main__":

@@ -12,16 +12,17 @@ import click
 from ionian.cli.common import byte_size, stats_option
 from ionian.cli.files import json_option, output_option, write_json
 from ionian.former.options import resume_option, smt_option
-from ionian.former.proof_files import write_graph, write_queries
 from ionian.report.check import console
 from ionian.report.proof import print_proof, print_suggestion
+from ionian.report.why import print_why
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.prove.houdini import suggest
-from model_check.prove.proof import Selection
+from model_check.prove.proof import Proof, Selection
 from model_check.prove.proof import prove as run_proof
 from model_check.prove.prover import Discharge, Limits
+from model_check.prove.why import why as explain_lemma
 from proofs import find_proof
 from spec.former_names import present_name
 
@@ -29,6 +30,7 @@ from spec.former_names import present_name
 @click.command()
 @click.argument("spec")
 @click.option("--lemma", "lemmas", multiple=True, metavar="NAME", help="Prove only this lemma or property, and the lemmas that it needs (may be repeated).")
+@click.option("--why", metavar="LEMMA", help="Explain a lemma instead of proving: what it needs, what needs it, and a step that goes wrong without it.")
 @click.option(
     "--action",
     "actions",
@@ -52,6 +54,7 @@ def prove(
     *,
     spec: str,
     lemmas: tuple[str, ...],
+    why: str | None,
     actions: tuple[str, ...],
     without: tuple[str, ...],
     seed: int,
@@ -77,6 +80,11 @@ def prove(
     """
     if candidates is not None and not suggesting:
         raise click.UsageError("--candidates needs --suggest")
+    if why is not None:
+        others = {"--lemma": lemmas, "--action": actions, "--without": without, "--graph": graph_file, "--smt": smt_folder, "--suggest": suggesting}
+        if given := [name for name, value in others.items() if value]:
+            raise click.UsageError(f"--why explains one lemma of the whole proof; leave out {' and '.join(given)}")
+        return _explain(spec, why, Limits(timeout, seed, max_memory), json_file)
     if suggesting:
         narrower = {"--lemma": lemmas, "--action": actions, "--without": without, "--graph": graph_file, "--json": json_file, "--smt": smt_folder}
         if given := [name for name, value in narrower.items() if value]:
@@ -99,9 +107,25 @@ def prove(
 
         proof = run_proof(load, selection=Selection(lemmas, actions), without=without, limits=limits, jobs=workers, progress=progress)
     write_json(json_file, proof.to_json())
+    if graph_file is not None or smt_folder is not None:
+        _write_files(proof, graph_file, smt_folder)
+    print_proof(console(), proof, stats)
+    return EXIT_STATUS[proof.verdict]
+
+
+def _explain(spec: str, lemma: str, limits: Limits, json_file: Path | None) -> int:
+    """`--why`. The status is that of an open proof if an obligation that it tried is open."""
+    with live_line(console(stderr=True), "looking at the proof"):
+        found = explain_lemma(functools.partial(find_proof, spec), lemma, limits)
+    write_json(json_file, found.to_json())
+    print_why(console(), found)
+    return EXIT_STATUS["not_proved"] if found.open else 0
+
+
+def _write_files(proof: Proof, graph_file: Path | None, smt_folder: Path | None) -> None:
+    from ionian.former.proof_files import write_graph, write_queries  # noqa: PLC0415  # networkx takes long to import
+
     if graph_file is not None:
         write_graph(proof, graph_file)
     if smt_folder is not None:
         write_queries(proof, smt_folder)
-    print_proof(console(), proof, stats)
-    return EXIT_STATUS[proof.verdict]

@@ -197,14 +197,15 @@ class Encoder:
 
     # --- steps
 
-    def step(self, now: Variables) -> Move:
-        """One step from a state, by any action with any arguments."""
-        taken, valid = self.one_of(len(self.protocol.ir.actions))
+    def step(self, now: Variables, only: ir.Action | None = None) -> Move:
+        """One step from a state, by any action (or `only` this one) with any arguments."""
+        among = self.protocol.ir.actions if only is None else (only,)
+        taken, valid = self.one_of(len(among))
         valid.append(self.circuit.any_of(taken))
         pool: dict[tuple[object, int], Choice] = {}
         actions: list[Taken] = []
         states: list[Variables] = []
-        for literal, action in zip(taken, self.protocol.ir.actions, strict=True):
+        for literal, action in zip(taken, among, strict=True):
             executor = Executor(self.algebra, now)
             arguments = self._arguments(executor, action, pool, valid)
             found, state = self.run(executor, action, literal, arguments)

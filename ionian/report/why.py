@@ -1,0 +1,173 @@
+"""The report of `ionian prove --why`: a step that goes wrong, then the lemma's place in the proof."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.report.check import put
+from model_check.behaviour.explain import body_of, evaluate, narrow, shown_place, text_of
+from model_check.behaviour.wording import abridged, listed
+from model_check.prove.definedness import DEFINED
+from model_check.prove.ledger import ledger_of
+from model_check.prove.needs import Link
+from model_check.prove.obligations import IMPLICATION
+from model_check.prove.why import Why
+from model_check.prove.wrong_steps import Confirmed
+from spec.language import Map, Protocol, State, ir
+from spec.language.context import activate
+from spec.language.values import show
+
+_MOST_OPEN = 4
+
+
+def print_why(out: Console, found: Why) -> None:
+    """Print the whole answer."""
+    stated = found.stated
+    says, _, reason = (" ".join(part.split()) for part in stated.doc.partition("\n\n"))
+    put(out, f"{stated.name}  ({shown_place(stated.place.file, stated.place.line)})", 0, style="bold")
+    for paragraph in filter(None, (says, reason)):
+        put(out, paragraph, 0, first=2)
+    out.print()
+    _print_links(out, found)
+    out.print()
+    if found.example is None:
+        put(out, _no_example(found), 0)
+    else:
+        _print_example(out, stated.name, found.example)
+    if found.open:
+        names = abridged([f"{o.action}/{o.lemma}" for o in found.open], _MOST_OPEN)
+        put(out, f"not proved, so these lists may lack lemmas: {', '.join(names)}", 0, style="yellow")
+        put(out, "next, to see why: leave out --why", 0, style="dim")
+    elif found.from_ledger:
+        put(out, f"The lists are from {ledger_of(found.protocol).name}. Without --why, Z3 checks the proof.", 0, style="dim")
+
+
+def _print_links(out: Console, found: Why) -> None:
+    """Print what the lemma needs and what needs it, each with the actions that are concerned."""
+    needs = _by_lemma([(link.lemma, link) for link in found.needs])
+    users = _by_lemma([(link.obligation.lemma, link) for link in found.needed_by])
+    for links, strong, weak in ((needs, "needs", "uses"), (users, "needed by", "used by")):
+        if not links:
+            put(out, f"{strong}: no other lemma", 0)
+        for word, is_needed in ((strong, True), (weak, False)):
+            names = [name for name in links if any(link.needed for link in links[name]) == is_needed]
+            if names:
+                put(out, f"{word}:" if is_needed else f"{word} (no step shows that this is needed):", 0)
+            for name in names:
+                actions = [link.obligation.action for link in links[name] if link.needed == is_needed]
+                where = ", ".join("in the same state" if a == IMPLICATION else a for a in actions)
+                put(out, f"{'every expression has a value' if name == DEFINED else name} ({where})", 2)
+    written = dict(found.protocol.ir.rules)
+    for rule in found.rules:
+        put(out, f"rests on the rule: {written[rule]}", 0)
+
+
+def _by_lemma(links: Sequence[tuple[str, Link]]) -> Mapping[str, list[Link]]:
+    found: dict[str, list[Link]] = {}
+    for name, link in links:
+        found.setdefault(name, []).append(link)
+    return found
+
+
+def _no_example(found: Why) -> str:
+    if found.needs or found.needed_by or found.open:
+        return "No step was found that goes wrong without it."
+    return "No step goes wrong without it: the proof of no other lemma assumes it."
+
+
+def _print_example(out: Console, name: str, found: Confirmed) -> None:
+    """Print the heading, the first state, the step, and what is false before and after it."""
+    question, cluster = found.question, found.cluster
+    goal = question.obligation.lemma
+    put(out, _heading(name, found), 0, style="bold")
+    sizes = ", ".join(f"{sort}={size}" for sort, size in cluster.scope.sizes.items())
+    put(out, f"   0  a state ({sizes}), as at the start but:", 6, first=0)
+    for line in _differences(cluster.initial_states()[0], found.states[0], _read_variables(found)):
+        put(out, line, 8)
+    for lost in question.lost[:1]:
+        _print_false(out, found, lost, found.states[:1])
+    for step in found.steps:
+        put(out, f"   1  {step}", 6, first=0)
+        for line in found.states[0].diff(found.states[1]) if found.states[1:] else ():
+            put(out, line, 8)
+    if any(prop.name == goal for prop in cluster.ir.safety_properties):
+        _print_false(out, found, goal, found.states)
+    others = "All lemmas hold" if question.rule else f"The other lemmas that {'this step' if found.steps else goal} uses hold"
+    put(out, f"CPython confirms this. {others} in state 0.", 0)
+
+
+def _heading(name: str, found: Confirmed) -> str:
+    question = found.question
+    action, goal = question.obligation.action, question.obligation.lemma
+    if question.rule:
+        missing = f'the rule "{dict(found.cluster.ir.rules)[question.rule]}"'
+    else:
+        first, *theorems = question.lost
+        missing = "it" if first == name else first
+        missing += f" (and so without {listed(theorems)})" if theorems else ""
+    if goal == DEFINED:
+        return f"Without {missing}, {'a property' if action == IMPLICATION else action} reads an expression that has no value:"
+    for mapping in found.cluster.ir.refinements:
+        if mapping.name == goal:
+            return f"Without {missing}, {action} takes a step that {mapping.target.__name__} does not have:"
+    if action == IMPLICATION:
+        return f"Without {missing}, {goal} does not follow:"
+    return f"Without {missing}, {action} breaks {goal}:"
+
+
+def _print_false(out: Console, found: Confirmed, name: str, states: tuple[State, ...]) -> None:
+    condition, values = where_false(found.cluster, name, states)
+    put(out, f"{name} is false{f' for {values}' if values else ''}:", 6, style="yellow")
+    put(out, condition, 8, style="yellow")
+
+
+def where_false(cluster: Protocol, name: str, states: Sequence[State]) -> tuple[str, str]:
+    """The part of a property that is false at the end, and the values of its variables.
+
+    The part is in the property's own words: a helper that it calls is not opened.
+    """
+    prop = next(prop for prop in cluster.ir.safety_properties if prop.name == name)
+    activate(cluster.context)
+    frames = [cluster.frame(state) for state in states[-1 - prop.on_step :]]
+    body = body_of(type(cluster), name, frames)
+    if body is None:
+        return name, ""
+    part = narrow(replace(body, states=()), False)
+    text = text_of(part.node, part.file)
+    values = ", ".join(f"{bound} = {show(part.names[bound])}" for bound in part.bound)
+    return (f"not ({text})" if evaluate(part.node, part.names) else text), values
+
+
+def _read_variables(found: Confirmed) -> set[str]:
+    """The variables that the step, the lost lemma or the goal read."""
+    protocol, question = found.cluster.ir, found.question
+    named = [p.body for p in protocol.safety_properties if p.name in (*question.lost, question.obligation.lemma)]
+    if len(named) <= len(question.lost):
+        return {variable.name for variable in protocol.variables}  # the goal is not a property
+    actions = [protocol.action(step.action) for step in found.steps]
+    parts = ir.walk_all((*named, *(part for act in actions for part in (*act.parameters, *act.body))))
+    return {part.variable for part in parts if isinstance(part, ir.Read)}
+
+
+def _differences(initial: State, state: State, read: set[str]) -> Iterator[str]:
+    """What differs from the initial state, a line for each variable that is read."""
+    unread = []
+    for name, value in state.items():
+        if value == initial[name]:
+            continue
+        if name not in read:
+            unread.append(name)
+        elif isinstance(value, Map):
+            yield ", ".join(f"{name}[{_key(key)}] = {show(new)}" for key, _, new in initial[name].changes(value))
+        else:
+            yield f"{name} = {show(value)}"
+    if unread:
+        yield f"(not read here: {', '.join(unread)})"
+
+
+def _key(key: object) -> str:
+    return ", ".join(map(show, key)) if isinstance(key, tuple) else show(key)
