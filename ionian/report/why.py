@@ -6,7 +6,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from rich.console import Console
-from rich.text import Text
 
 from ionian.report.check import put
 from model_check.behaviour.explain import body_of, evaluate, narrow, shown_place, text_of

@@ -52,5 +52,7 @@ Also in this folder:
 - `counting.py`, `arithmetic.py`: prove the facts about those relations, and side conditions.
 - `switched_off.py`: what a proof without such facts leaves out.
 - `templates.py`: candidates for lemmas.
-- `graph.py`, `picture.py`: which lemma needs which.
+- `graph.py`, `picture.py`: which lemma uses which.
+- `needs.py`, `minimal.py`, `why.py`: which of these uses are needed, smaller supports, and `prove --why`.
+- `wrong_steps.py`, `wrong_step_search.py`: the steps that go wrong without a lemma or a rule.
 """
