@@ -33,7 +33,9 @@ if TYPE_CHECKING:
     from impl.runtime.errors import ResultLost as ResultLost
     from impl.runtime.errors import Stopped as Stopped
     from impl.runtime.errors import WrongFolder as WrongFolder
+    from impl.runtime.machine.long_work import LongWork as LongWork
     from impl.runtime.machine.sessions import StateMachine as StateMachine
+    from impl.runtime.network.discovery import discover as discover
     from impl.runtime.network.endpoints import TLS as TLS
     from impl.runtime.replica.blocking import BlockingReplica as BlockingReplica
     from impl.runtime.replica.replica import Replica as Replica
@@ -80,6 +82,8 @@ _RUNTIME = {
     "Stopped": "impl.runtime.errors",
     "WrongFolder": "impl.runtime.errors",
     "StateMachine": "impl.runtime.machine.sessions",
+    "LongWork": "impl.runtime.machine.long_work",
+    "discover": "impl.runtime.network.discovery",
     "TLS": "impl.runtime.network.endpoints",
     "BlockingReplica": "impl.runtime.replica.blocking",
     "Replica": "impl.runtime.replica.replica",

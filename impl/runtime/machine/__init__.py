@@ -3,4 +3,5 @@
 - `values.py`: the bytes of commands, results and states. `parts.py`: those of a large state.
 - `sessions.py`: applies each command once. `claims.py`: refuses an object that was used before.
 - `applier.py`: gives commands, reads and snapshots their turns, and keeps the event loop free.
+- `long_work.py`: a command or query that goes on in a thread.
 """

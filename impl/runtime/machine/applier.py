@@ -12,7 +12,10 @@ from collections.abc import Callable, Iterator
 from contextvars import copy_context
 from functools import partial
 from time import monotonic
+from types import GeneratorType
+from typing import Any, TypeAlias
 
+from impl.runtime.machine.long_work import LongWork
 from impl.runtime.machine.sessions import Sessions, decode_batch
 from impl.runtime.tasks import Tasks, in_thread
 
@@ -21,19 +24,29 @@ _SLICE = 0.01
 _COMMAND_COST = 64
 """What a command counts in `applied_bytes`, besides its size."""
 
+Steps: TypeAlias = Iterator[LongWork[Any] | None]
+"""Work with pauses. At a `LongWork`, the pause lasts until a thread has run it."""
+
 
 class Applier:
     """Does its work in order, within `run`. It calls `wake` when it wants `run` to be called."""
 
-    def __init__(self, sessions: Sessions, tasks: Tasks, wake: Callable[[], None]) -> None:
+    def __init__(
+        self,
+        sessions: Sessions,
+        tasks: Tasks,
+        wake: Callable[[], None],
+        on_apply: Callable[[Any], object] | None = None,
+    ) -> None:
         self.sessions = sessions
         self.applied_index = 0
         self.applied_bytes = 0
         self.queued_bytes = 0
         self._tasks = tasks
         self._wake = wake
+        self._on_apply = on_apply
         self._queue: deque[bytes | int | Callable[[], object]] = deque()
-        self._steps: Iterator[None] | None = None
+        self._steps: Steps | None = None
         self._lent = False
         """Whether a thread has the object."""
         self._context = copy_context()
@@ -49,21 +62,30 @@ class Applier:
         self._queue.append(index)
 
     def then(self, work: Callable[[], object]) -> None:
-        """Queue short work for the event loop."""
+        """Queue short work for the event loop. It may return a generator of further `Steps`."""
         self._queue.append(work)
+
+    def announce(self) -> None:
+        """Show the changed object to the user's `on_apply`."""
+        if self._on_apply is not None:
+            self._on_apply(self.sessions.machine)
 
     def lend(self, work: Callable[[], None], *, vital: bool) -> asyncio.Task[None]:
         """Queue long work for a thread. If vital work fails, the object is never used again."""
         turn = asyncio.get_running_loop().create_future()
+        task = self._spawn(turn, work, vital)
+        self.then(partial(self._hand_over, turn, task, vital))
+        self._wake()
+        return task
 
+    def _spawn(
+        self, turn: asyncio.Future[None], work: Callable[[], None], vital: bool
+    ) -> asyncio.Task[None]:
         async def take_turn() -> None:
             await turn
             await in_thread(partial(self._context.copy().run, work))
 
-        task = self._tasks.spawn(take_turn(), vital=vital)
-        self.then(partial(self._hand_over, turn, task, vital))
-        self._wake()
-        return task
+        return self._tasks.spawn(take_turn(), vital=vital)
 
     def _hand_over(self, turn: asyncio.Future[None], task: asyncio.Task[None], vital: bool) -> None:
         def take_back(_: object) -> None:
@@ -77,30 +99,41 @@ class Applier:
 
     def run(self) -> None:
         """Work for a short time."""
+        if self._lent:
+            return
         if self._steps is None:
-            if self._lent or not self._queue:
+            if not self._queue:
                 return
             self._steps = self._work()
         self._context.run(self._run_slice, self._steps)
 
-    def _run_slice(self, steps: Iterator[None]) -> None:
+    def _run_slice(self, steps: Steps) -> None:
         end = monotonic() + _SLICE
-        for _ in steps:
+        for work in steps:
+            if work is not None:
+                turn = asyncio.get_running_loop().create_future()
+                self._hand_over(turn, self._spawn(turn, work.run, vital=True), vital=True)
+                return
             if monotonic() > end:
                 self._wake()
                 return
         self._steps = None
 
-    def _work(self) -> Iterator[None]:
+    def _work(self) -> Steps:
         while self._queue and not self._lent:
             item = self._queue.popleft()
             if isinstance(item, bytes):
                 batch = decode_batch(item)
-                yield from self.sessions.apply(batch)
+                for work in self.sessions.apply(batch):
+                    if work is None:
+                        self.announce()
+                    yield work
                 self.queued_bytes -= len(item)
                 self.applied_bytes += len(item) + _COMMAND_COST * len(batch.commands)
             elif isinstance(item, int):
                 self.applied_index = item
             else:
-                item()
-                yield
+                rest = item()
+                if isinstance(rest, GeneratorType):
+                    yield from rest
+                yield None

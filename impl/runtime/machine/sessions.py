@@ -18,6 +18,7 @@ from msgspec import Struct, msgpack
 
 from impl.runtime.errors import CommandFailed, ReplicaError, ResultLost
 from impl.runtime.machine import parts, values
+from impl.runtime.machine.long_work import LongWork
 
 MAX_KEPT_RESULT = 4096
 """Bytes. A larger result does not travel in snapshots."""
@@ -85,8 +86,11 @@ class Sessions:
         self._answer = answer
         self._sessions: dict[int, _Session] = {}
 
-    def apply(self, batch: Batch) -> Iterator[None]:
-        """Apply a batch, if it is the next of its node. The caller can pause after each command."""
+    def apply(self, batch: Batch) -> Iterator[LongWork[object] | None]:
+        """Apply a batch, if it is the next of its node.
+
+        This yields None after each command, and long work that the caller may run in a thread.
+        """
         session = self._admit(batch)
         if session is None:
             return
@@ -96,6 +100,9 @@ class Sessions:
         for command in batch.commands:
             try:
                 result = self.machine.apply(values.decode(command))
+                if type(result) is LongWork:
+                    yield result
+                    result = result.result()
             except MemoryError:
                 raise  # other nodes may have more memory, so this one must not go on
             except Exception as error:
@@ -108,7 +115,7 @@ class Sessions:
                 if is_own and type(result) not in values.SCALARS:
                     result = copied(result)
             results.append(result)
-            yield
+            yield None
         if is_own:
             self._answer(batch.number, results)
 

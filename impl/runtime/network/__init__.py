@@ -8,4 +8,5 @@ A peer whose greeting was accepted is trusted to follow Raft.
 - `frames.py`: what is sent. `connection.py`: the bytes around it, and the limits.
 - `endpoints.py`: addresses and TLS. `admission.py`: which peers are accepted.
 - `listener.py`: incoming sockets. `peers.py`: greeting, dialing and dialing again.
+- `discovery.py`: a question from outside the cluster.
 """

@@ -11,6 +11,7 @@ from threading import Lock, Thread, current_thread
 from typing import Any, Generic, Self, Unpack
 
 from impl.runtime.errors import Stopped
+from impl.runtime.machine.long_work import LongWork
 from impl.runtime.replica.replica import M, Replica, T
 from impl.runtime.replica.settings import AnyPath, Options
 from impl.runtime.replica.status import Status
@@ -85,7 +86,11 @@ class BlockingReplica(Generic[M]):
         return self._call(lambda: self._replica.submit(command, timeout=timeout))
 
     def read(
-        self, query: Callable[[M], T], *, timeout: float | None = None, stale: bool = False
+        self,
+        query: Callable[[M], LongWork[T] | T],
+        *,
+        timeout: float | None = None,
+        stale: bool = False,
     ) -> T:
         """Call `query` with the object, which has every command that was acknowledged anywhere."""
         return self._call(lambda: self._replica.read(query, timeout=timeout, stale=stale))

@@ -61,6 +61,7 @@ class Compaction:
         restoring = self._applier.lend(partial(sessions.restore, reader), vital=True)
         restoring.add_done_callback(lambda _: reader.close())
         self._applier.then(sessions.answer_restored)
+        self._applier.then(self._applier.announce)
 
     def proceed(self, host: RaftHost, is_awaited: Callable[[int], bool]) -> None:
         """Take the next step, between two writes.

@@ -70,7 +70,7 @@ class Driver:
         limits = (settings.max_pending, settings.election_timeout)
         self.commands = Commands(self.id, roster.life, *limits)
         sessions = Sessions(machine, self.id, roster.life, self.commands.answer)
-        self.applier = Applier(sessions, tasks, self.wake)
+        self.applier = Applier(sessions, tasks, self.wake, settings.on_apply)
         self.reads = Reads(self.applier, roster.life, *limits)
         self._compaction = Compaction(log, self.applier, tasks, settings.snapshot_bytes)
 

@@ -10,7 +10,8 @@ from time import monotonic
 from typing import Any
 
 from impl.runtime.errors import NotApplied, Overloaded
-from impl.runtime.machine.applier import Applier
+from impl.runtime.machine.applier import Applier, Steps
+from impl.runtime.machine.long_work import LongWork
 
 
 @dataclass(slots=True, eq=False)
@@ -71,16 +72,24 @@ class Reads:
             for read in self._rounds.pop(first):
                 self._applier.then(partial(self._run, read))
 
-    def _run(self, read: _Read) -> None:
-        self._pending.discard(read)
-        if read.result.done():
-            return
+    def _run(self, read: _Read) -> Steps:
         try:
-            read.result.set_result(read.query(self._applier.sessions.machine))
-        except StopIteration:  # a future cannot hold it
-            read.result.set_exception(RuntimeError("the query raised StopIteration"))
+            if read.result.done():
+                return
+            result = read.query(self._applier.sessions.machine)
+            if type(result) is LongWork:
+                yield result
+                result = result.result()
         except Exception as error:
-            read.result.set_exception(error)
+            if isinstance(error, StopIteration):  # a future cannot hold it
+                error = RuntimeError("the query raised StopIteration")
+            if not read.result.done():
+                read.result.set_exception(error)
+        else:
+            if not read.result.done():  # it may have timed out during long work
+                read.result.set_result(result)
+        finally:
+            self._pending.discard(read)
 
     def tick(self, obstacle: Callable[[], str]) -> None:
         """Notice lost rounds and timeouts."""

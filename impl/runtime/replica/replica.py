@@ -14,6 +14,7 @@ from msgspec.structs import replace
 
 from impl.runtime.errors import NotApplied, Stopped
 from impl.runtime.machine import claims, parts, values
+from impl.runtime.machine.long_work import LongWork
 from impl.runtime.machine.sessions import StateMachine
 from impl.runtime.replica import changes, settings
 from impl.runtime.replica.changes import Wish
@@ -159,7 +160,11 @@ class Replica(Generic[M]):
         return await result
 
     async def read(
-        self, query: Callable[[M], T], *, timeout: float | None = None, stale: bool = False
+        self,
+        query: Callable[[M], LongWork[T] | T],
+        *,
+        timeout: float | None = None,
+        stale: bool = False,
     ) -> T:
         """Call `query` with the object, which has every command that was acknowledged anywhere.
 

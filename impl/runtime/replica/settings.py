@@ -8,7 +8,7 @@ import math
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from os import PathLike
-from typing import TypeAlias, TypedDict
+from typing import Any, TypeAlias, TypedDict
 
 from impl.runtime.network.endpoints import TLS, Endpoints
 from impl.runtime.network.peers import Dialing
@@ -34,6 +34,7 @@ class Options(TypedDict, total=False):
     max_pending: int
     snapshot_bytes: int
     on_leader_change: Callable[[int | None], object] | None
+    on_apply: Callable[[Any], object] | None
     record: AnyPath | None
 
 
@@ -64,6 +65,8 @@ class Settings:
     """Take a snapshot when the log has grown by this much, and by the last snapshot's size."""
     on_leader_change: Callable[[int | None], object] | None = None
     """Called in the event loop with the new leader, or with None while none is known."""
+    on_apply: Callable[[Any], object] | None = None
+    """A query that runs after each command and each restored snapshot. An error stops the node."""
     record: AnyPath | None = None
     """A folder for traces."""
     dialing: Dialing = field(init=False)
@@ -79,8 +82,9 @@ class Settings:
         check_seconds("timeout", self.timeout)
         if not 0.01 <= check_seconds("election_timeout", self.election_timeout) < math.inf:
             raise ValueError("election_timeout must be finite, and at least 0.01 seconds")
-        if self.on_leader_change is not None:
-            check_function("on_leader_change", self.on_leader_change)
+        for name in ("on_leader_change", "on_apply"):
+            if getattr(self, name) is not None:
+                check_function(name, getattr(self, name))
         endpoints = Endpoints(self.tls, self.insecure)
         self._check_members(endpoints)
         pause = self.election_timeout / 5

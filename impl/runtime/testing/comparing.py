@@ -13,6 +13,7 @@ from types import FrameType
 from typing import Any, TypeAlias
 
 from impl.runtime.machine import values
+from impl.runtime.machine.long_work import LongWork
 from impl.runtime.machine.sessions import StateMachine
 
 View: TypeAlias = Callable[[Any], object]
@@ -32,10 +33,16 @@ def state_of(machine: StateMachine, view: View | None) -> Seen:
     return seen or {"the snapshot": _frozen(machine.snapshot())}
 
 
+def apply(machine: StateMachine, command: bytes) -> object:
+    """Apply an encoded command, with its long work."""
+    result = machine.apply(values.decode(command))
+    return result.result() if type(result) is LongWork else result
+
+
 def step(machine: StateMachine, command: bytes, view: View | None) -> Seen:
     """Apply an encoded command. Returns its result or exception, and the state after it."""
     try:
-        outcome = {"the result": _frozen(machine.apply(values.decode(command)))}
+        outcome = {"the result": _frozen(apply(machine, command))}
     except Exception as error:
         outcome = {"the exception": type(error).__name__}
     return outcome | state_of(machine, view)

@@ -20,7 +20,15 @@ from impl.runtime.machine import parts, values
 from impl.runtime.machine.sessions import StateMachine
 from impl.runtime.replica.settings import check_function, check_methods, check_number
 from impl.runtime.testing import other_process
-from impl.runtime.testing.comparing import Seen, View, clock_readings, difference, state_of, step
+from impl.runtime.testing.comparing import (
+    Seen,
+    View,
+    apply,
+    clock_readings,
+    difference,
+    state_of,
+    step,
+)
 from impl.simulation.latency import MILLISECOND, SECOND
 from impl.simulation.nemesis import draw_cluster, draw_faults
 from impl.simulation.simulation import Simulation
@@ -121,7 +129,7 @@ class _Reference:
         with clock_readings() as places:
             for command in script:
                 with suppress(Exception):
-                    machine.apply(values.decode(command))
+                    apply(machine, command)
         if places:
             fix = "put the time into the command"
             raise _Finding(f"{_NOT_DETERMINISTIC}: it reads the clock in {places[0]}; {fix}")
