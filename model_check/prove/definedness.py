@@ -1,8 +1,8 @@
 """Definedness: in every state that satisfies the lemmas, each evaluated expression has a value.
 
 In first-order logic, every term has a value: the entry beyond the end of a log is some entry. A proof must not rest on such entries. So the
-prover shows that four kinds of expressions have a value: reads of a log, values of an `Option`, `x - 1`, and parts of a sequence. It
-assumes the conditions under which CPython evaluates them. CPython ends `all`, `any` and `first` at the element that decides. The prover
+prover shows that five kinds of expressions have a value: reads of a log, values of an `Option`, `x - 1`, `min` or `max` of many values, and parts of a
+sequence. It assumes the conditions under which CPython evaluates them. CPython ends `all`, `any` and `first` at the element that decides. The prover
 checks every element, which is more than necessary.
 """
 
@@ -14,6 +14,7 @@ from dataclasses import replace
 import z3
 
 from model_check.prove.environment import Frame, Ground, Later, Naming, State
+from model_check.prove.extremes import has_values
 from model_check.prove.formulas import Formulas
 from model_check.prove.sort_ends import stays
 from model_check.prove.sorts import FALSE, fold_and, fold_not, fold_or, le, lt, same
@@ -46,6 +47,9 @@ class Definedness:
                 return fold_or(parts)
             case ir.Quantifier(body=body) | ir.SetComprehension(element=body) | ir.MapComprehension(value=body):
                 return self._over(expr.binders, frame, ground, lambda inner: self.undefined(body, inner, ground))
+            case ir.ExtremumOver(binders=binders, body=body):
+                in_a_value = self._over(binders, frame, ground, lambda inner: self.undefined(body, inner, ground))
+                return fold_or([in_a_value, self.formulas.holds(has_values(expr), frame, False, ground)])
             case ir.First(binder=binder):
                 return self._over((binder,), frame, ground, lambda _: FALSE)
             case ir.Call(helper=helper, arguments=arguments, primed=primed):

@@ -9,7 +9,7 @@ from typing import TypeAlias
 import z3
 
 from model_check.prove.opaque import is_opaque
-from model_check.prove.sorts import Universe, fold_if, fold_not, fold_or, forall, le, lt
+from model_check.prove.sorts import FALSE, Universe, fold_if, fold_not, fold_or, forall, le, lt
 from model_check.prove.values import Related, Scalar, Value
 from spec.language import ir
 
@@ -115,6 +115,11 @@ class Naming:
         """The previous element, if x is not the least."""
         y = z3.Const("y!", x.sort())
         return self._name("before", x, x.sort(), lambda t: self._unless(x == zero, t, z3.And(lt(t, x), z3.ForAll([y], z3.Or(le(y, t), le(x, y))))))
+
+    def the(self, sort: z3.SortRef, fits: Callable[[z3.ExprRef], z3.BoolRef], undefined: z3.BoolRef = FALSE) -> z3.ExprRef:
+        """The one element that fits. In every finite state there must be exactly one, unless it is `undefined`."""
+        probe = fits(z3.Const(f"probe_{sort.name()}", sort))
+        return self._name("only", probe, sort, lambda t: self._unless(undefined, t, fits(t)))
 
     def _unless(self, undefined: z3.BoolRef, name: z3.ExprRef, fact: z3.BoolRef) -> z3.BoolRef:
         """The fact about a name whose expression may have no value.

@@ -15,6 +15,7 @@ import z3
 from model_check.prove.comparisons import Comparisons
 from model_check.prove.configurations import passes
 from model_check.prove.environment import Frame, Ground, Later, Naming
+from model_check.prove.extremes import FOUND, follows_in_ring, has_values, is_extreme, ring_step
 from model_check.prove.sorts import FALSE, Universe, exists, fold_and, fold_if, fold_not, fold_or, forall, is_interned, le, lt, same, signed
 from model_check.prove.values import (
     Entries,
@@ -327,8 +328,24 @@ class Formulas(Comparisons):
             case ir.Neighbour(of=of, by=by, type=SortType() as type_):
                 x = self.term(of, frame, naming)
                 return Scalar(type_, naming.after(x) if by == 1 else naming.before(x, universe.zero(type_)))
+            case ir.ExtremumOver(type=SortType()):
+                return self._extreme(expr, frame, naming)
+            case ir.Shift(type=SortType() as type_) if step := ring_step(expr):
+                x, zero = self.term(step.of, frame, naming), universe.zero(type_)
+                if step.forwards:
+                    return Scalar(type_, naming.the(x.sort(), lambda t: follows_in_ring(x, t, zero)))
+                return Scalar(type_, naming.the(x.sort(), lambda t: follows_in_ring(t, x, zero)))
             case _:
                 self.refuse(expr, f"`{type(expr).__name__}` here")
+
+    def _extreme(self, expr: ir.ExtremumOver, frame: Frame, naming: Naming) -> Value:
+        """The least or the greatest of many values."""
+
+        def fits(found: z3.ExprRef) -> z3.BoolRef:
+            return self.holds(is_extreme(expr), frame.bind(FOUND, Scalar(expr.type, found)), True, None)
+
+        is_empty = self.holds(has_values(expr), frame, False, None)
+        return Scalar(expr.type, naming.the(self.universe.sort(expr.type), fits, is_empty))
 
     def _made_set(self, expr: ir.Expr, type_: SetType, frame: Frame, naming: Naming) -> Members:
         if isinstance(expr, ir.SetExpr):

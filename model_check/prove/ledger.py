@@ -5,7 +5,6 @@ A ledger only says what to try first. If its lemmas do not suffice, the prover l
 
 from __future__ import annotations
 
-import inspect
 import json
 import re
 from collections.abc import Mapping, Sequence
@@ -27,7 +26,7 @@ def solver_version() -> str:
 
 def ledger_of(protocol: type[Protocol]) -> Path:
     """The path of a proof's ledger, beside the proof: `raft.ledger.json` for `raft.py`."""
-    return Path(inspect.getfile(protocol)).with_suffix(".ledger.json")
+    return Path(protocol.ir.place.file).with_suffix(".ledger.json")
 
 
 def read_ledger(protocol: type[Protocol]) -> dict[Obligation, Discharge]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from model_check.behaviour.known_kinds import refuse_unknown_kinds
+from model_check.prove.extremes import is_of_a_sort, ring_step
 from model_check.prove.opaque import is_opaque, translated
 from spec.language import ir
 from spec.language.switches import is_switch
@@ -13,7 +14,7 @@ _COUNTING: dict[type[ir.Expr], str] = {
     ir.Total: "`sum`",
     ir.Size: "`len`",
     ir.SortSize: "`len`",
-    ir.ExtremumOver: "`min` or `max` of more than two values",
+    ir.ExtremumOver: "`min` or `max` of plain numbers",
     ir.Shift: "a sum or difference other than `x + 1` and `x - 1`",
     ir.Part: "a part of a sequence with new positions",
     ir.Concat: "one sequence after another",
@@ -53,9 +54,11 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
         calls = (node for node in ir.walk_all((target.init, *target.actions)) if isinstance(node, ir.Call))
         if target.switches or any(is_opaque(call.helper) for call in calls):
             _refuse("the refinement of a protocol with switches or configurations", mapping.place)
+    in_rings = {id(number) for step in map(ring_step, nodes) if step for number in step.numbers}
+    nodes = [node for node in nodes if id(node) not in in_rings and not is_of_a_sort(node)]
     for node in nodes:
         if isinstance(node, ir.Shift) and ir.wraps_around(node):
-            _refuse("a ring", node.place)
+            _refuse("a ring with other steps than `next_in_ring` and `previous_in_ring`", node.place)
     for node in reversed(nodes):
         if isinstance(node, ir.Expr) and type(node) in _COUNTING and not is_switch(node):
             _refuse(_COUNTING[type(node)], node.place)

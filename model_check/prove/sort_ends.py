@@ -41,7 +41,7 @@ def stays(node: object, *, surely: bool = False) -> ir.Expr:
             return stays(binder.domain)
         case ir.First(binder=binder):
             return _for_all((binder,), _TRUE, surely)
-        case ir.Quantifier() | ir.SetComprehension() | ir.MapComprehension():
+        case ir.Quantifier() | ir.SetComprehension() | ir.MapComprehension() | ir.ExtremumOver():
             return _for_all(node.binders, _all(*parts), surely)
         case ir.Neighbour(of=of, by=1):
             return _all(*parts, _less(of, node))

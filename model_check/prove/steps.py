@@ -74,12 +74,10 @@ class Steps:
 
     def _choose(self, binder: ir.Binder, path: Path) -> Iterator[Path]:
         """A parameter as a constant of its domain, with one path for each shape that its value may have."""
-        if isinstance(binder.domain, ir.SubsetDomain) and self.universe.protocol.counting_facts:
+        if isinstance(binder.domain, ir.SubsetDomain):
             group = new_group(self.universe, SetType(binder.domain.sort))
             yield replace(path.fork().bind(binder.name, group), parameters=(*path.parameters, (binder.name, group)))
             return
-        if isinstance(binder.domain, ir.SubsetDomain):
-            self.formulas.refuse(ir.Name(type=binder.type, name=binder.name), f"the parameter `{binder.name}: {binder.type}`")
         for _, within, value in self.formulas.range(binder.domain, binder.type, path.frame):
             new = replace(path.fork().bind(binder.name, value), parameters=(*path.parameters, (binder.name, value)))
             yield from new.assume(within(True, new.ground))

@@ -31,6 +31,8 @@ def attempt(protocol: Protocol, state: State, action: ir.Action, arguments: Argu
         getattr(frame, action.name)(*arguments)
     except (LeavesScope, Undefined, NotEnabled) as reason:
         return type(reason)
+    except ValueError:  # `min` or `max` of nothing
+        return Undefined
     return type(protocol).state_of(**{name: getattr(frame, name) for name, _ in state.items()})
 
 
@@ -146,7 +148,7 @@ class Agreement:
         for prop in protocol.ir.of_kind("invariant"):
             try:
                 expected = protocol.holds(prop, state)
-            except Undefined:
+            except (Undefined, ValueError):
                 continue
             self.values[prop.name, expected] += 1
             found = {

@@ -119,7 +119,12 @@ def test_a_ring_is_closed(load_spec, function, way):
 
 
 @pytest.mark.parametrize(
-    ("text", "name"), [(link(), "`Channels`"), (RING.format("next_in_ring(self.at)"), "a ring"), (RING.format("Node(self.k)"), "a constant of the scope")]
+    ("text", "name"),
+    [
+        (link(), "`Channels`"),
+        (RING.format("Node(0) + (int(self.at) + 2) % len(Node)"), "a ring with other steps than `next_in_ring` and `previous_in_ring`"),
+        (RING.format("Node(self.k)"), "a constant of the scope"),
+    ],
 )
 def test_a_proof_refuses_them_by_name(load_spec, text, name):
     with pytest.raises(SpecError, match=f"{name} has no unbounded form"):
