@@ -20,6 +20,7 @@ INDEX = (FOLDER / "README.md").read_text(encoding="utf-8")
 ROWS = re.findall(r"^\| `(\w+\.py)` \| ([\d,]+) \| (.*) \|$", INDEX, flags=re.MULTILINE)
 STATES = {name: int(states.replace(",", "")) for name, states, _ in ROWS}
 REMOVALS = [(name, *removal) for name, _, rules in ROWS for removal in re.findall(r'"(.*?)": `(\w+)`', rules)]
+SPECS = sorted(set(FOLDER.glob("*.py")) - set(FOLDER.glob("*_proof.py")))
 QUICK = 500
 """Up to so many states, an example belongs to the default tests."""
 
@@ -38,7 +39,7 @@ def case(name: str, *more: str):
     return pytest.param(name, *more, marks=pytest.mark.long if STATES[name] > QUICK else ())
 
 
-@pytest.mark.parametrize("path", sorted(FOLDER.glob("*.py")), ids=lambda path: path.name)
+@pytest.mark.parametrize("path", SPECS, ids=lambda path: path.name)
 def test_each_is_short_and_complete(path):
     text, found = path.read_text(encoding="utf-8"), example(path.name).ir
     assert len(text.splitlines()) <= 100

@@ -1,0 +1,80 @@
+"""What the index of examples/protocols says about proofs is what `ionian prove` finds."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from ionian import assert_proved, prove
+from ionian.cli.main import run
+from tests.docs.test_example_protocols import FOLDER, INDEX, REMOVALS, SPECS, STATES, example
+
+SECTION = INDEX.partition("\n## What can be proved\n")[2]
+NAME = r"\[(\w+\.py)\]\(\S+\)"
+PROVED = re.findall(rf"^\| {NAME} \| {NAME} \| (\d+) \| \| \|$", SECTION, flags=re.MULTILINE)
+REFUSED = re.findall(rf"^\| {NAME} \| no \| \| (.+?) \| .+ \|$", SECTION, flags=re.MULTILINE)
+PROOFS = {spec: proof for spec, proof, _ in PROVED}
+
+
+def lemmas_of(proof: str) -> list[str]:
+    return [found.name for found in example(proof).ir.properties if found.topic]
+
+
+def test_the_table_has_each_spec_and_each_proof_once():
+    listed = [*PROOFS, *PROOFS.values(), *(spec for spec, _ in REFUSED)]
+    assert sorted(listed) == sorted(path.name for path in FOLDER.glob("*.py"))
+    assert (len(SPECS), len(PROOFS)) == (10, 4)
+    assert "All ten can be checked, and four " in INDEX
+
+
+@pytest.mark.parametrize(("spec", "proof", "lemmas"), PROVED)
+def test_a_proof_adds_only_lemmas_to_its_spec(spec, proof, lemmas):
+    extended, original = example(proof), example(spec)
+    assert extended.__bases__ == (original,)
+    for part in ("variables", "init", "actions"):
+        assert getattr(extended.ir, part) == getattr(original.ir, part)
+    assert {p for p in extended.ir.properties if not p.topic} == set(original.ir.properties)
+    assert len(lemmas_of(proof)) == int(lemmas)
+    assert spec in STATES
+
+
+@pytest.mark.slow
+def test_the_command_of_the_index_proves(monkeypatch, capsys):
+    (path,) = re.findall(r"^ionian prove (\S+)$", INDEX, flags=re.MULTILINE)
+    monkeypatch.chdir(FOLDER.parents[1])
+    assert run(["prove", path, "--jobs", "1"]) == 0
+    assert "\nPROVED  for any number of clients" in capsys.readouterr().out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("spec", PROOFS)
+def test_each_proof_shows_every_invariant(spec):
+    report = assert_proved(example(PROOFS[spec])).report
+    names = ", ".join(found.name for found in example(spec).ir.safety_properties)
+    assert f"\nproperties: {names}\n" in report
+
+
+@pytest.mark.parametrize(("spec", "construct"), REFUSED)
+def test_the_others_are_refused_for_the_reason_given(spec, construct, capsys):
+    assert run(["prove", str(FOLDER / spec)]) == 2
+    error = " ".join(capsys.readouterr().err.split())
+    assert re.search(rf"{spec}:\d+:\d+: {re.escape(construct)} has no unbounded form", error)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("spec", "rule"), [(s, rule) for s, rule, _ in REMOVALS if s in PROOFS])
+def test_a_proof_fails_without_each_rule(spec, rule):
+    assert prove(example(PROOFS[spec]), without=rule, timeout=4).verdict == "not_proved"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("proof", PROOFS.values())
+def test_a_proof_needs_each_lemma(proof, monkeypatch):
+    protocol = example(proof)
+    whole = protocol.ir
+    for name in lemmas_of(proof):
+        others = tuple(found for found in whole.properties if found.name != name)
+        monkeypatch.setattr(protocol, "ir", replace(whole, properties=others))
+        assert prove(protocol, timeout=4).verdict == "not_proved", name
