@@ -1,5 +1,6 @@
-"""Reads the parts of a page that has several topics."""
+"""Reads the parts of a page, and compares its transcripts with what is printed."""
 
+import re
 from pathlib import Path
 
 DOCS = Path(__file__).parents[2] / "docs"
@@ -14,3 +15,13 @@ def section(page, heading):
 def outside(page, heading):
     """The page without that section."""
     return (DOCS / page).read_text(encoding="utf-8").replace(section(page, heading), "")
+
+
+def assert_shown(shown, printed):
+    """The transcript is the output, but for seconds and line breaks. `...` stands for any lines."""
+
+    def plain(text):
+        return re.sub(r"[\d.]+ s\b", "- s", " ".join(text.split()))
+
+    parts = re.split(r"^\.\.\.\n", shown, flags=re.MULTILINE)
+    assert re.fullmatch(".*".join(re.escape(plain(part)) for part in parts), plain(printed)), printed

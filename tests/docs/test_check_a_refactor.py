@@ -14,6 +14,7 @@ from ionian.cli.main import run
 from spec.deployed_raft import DeployedRaft
 from spec.raft import Raft
 from tests.conformance.mutants import REPOSITORY
+from tests.docs.pages import assert_shown
 
 DOCUMENT = (REPOSITORY / "docs" / "check-a-refactor.md").read_text(encoding="utf-8")
 CORRECT, WRONG = re.findall(r"```diff\n(.*?)```", DOCUMENT, flags=re.DOTALL)
@@ -45,8 +46,10 @@ def test_the_correct_refactor_passes(ionian):
     arguments, shown = CONFORMS
     status, printed = ionian(CORRECT, f"{arguments} --seeds 2")
     assert status == 0
-    for start in re.findall(r"^(CONFORMS|covered: .*?, |  runs:|  rarest situations:|proof of .*|not covered:|next: )", shown, flags=re.MULTILINE):
-        assert f"\n{start}" in f"\n{printed}"
+    proof = "proof of this spec (not run now): ionian prove deployed-raft"
+    for start in ("covered: impl/raft against spec/deployed_raft.py, ", "  runs:", "  rarest situations:", proof, "not covered: "):
+        assert f"\n{start}" in printed
+    assert_shown(re.sub(r"[\d,]*\d", "N", shown), re.sub(r"[\d,]*\d", "N", printed))
 
 
 @pytest.mark.slow

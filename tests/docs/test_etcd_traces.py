@@ -16,7 +16,7 @@ DOCUMENT = section("traces.md", "Traces of etcd/raft")
 
 def test_the_commands(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     monkeypatch.chdir(ROOT)
-    good, bad = re.findall(r"```sh\nionian ([^\n]*)\n```", DOCUMENT)
+    good, bad = re.findall(r"^ionian (.*)", DOCUMENT, flags=re.MULTILINE)
     assert run(good.split()) == 0
     assert run(bad.split()) == 1
     assert "line 276" in capsys.readouterr().out

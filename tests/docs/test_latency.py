@@ -25,13 +25,14 @@ def test_the_shown_output_is_current(command: str) -> None:
     assert transcript(TEXT, command) == SHOWN[command], "python -m benchmarks.latency --write"
 
 
-def test_the_page_begins_with_the_plain_command_and_shows_every_topology() -> None:
-    first, *others = SHOWN
-    assert first == "latency"
-    assert {"three-zones", *(command.split()[2] for command in others)} == {*shipped(), "my-regions.toml"}
+def test_the_page_begins_with_the_plain_command_and_names_every_topology() -> None:
+    assert list(SHOWN) == ["latency"]
+    for name in shipped():
+        assert f"`{name}`" in TEXT
+        assert run(["latency", "--topology", name, "--operations", "2", "--crashes", "1", "--stats"]) == 0
 
 
-def test_the_command_for_json_and_a_picture_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_command_for_json_and_a_picture_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     pytest.importorskip("matplotlib", reason="matplotlib, an optional extra, is not installed")
     (block,) = re.findall(r"```sh\n(.*?)```", TEXT, flags=re.DOTALL)
     (own,) = re.findall(r"```toml\n(.*?)```", TEXT, flags=re.DOTALL)
@@ -39,17 +40,18 @@ def test_the_command_for_json_and_a_picture_runs(tmp_path: Path, monkeypatch: py
     Path("my-regions.toml").write_text(own, encoding="utf-8")
     (command,) = (line.split()[1:] for line in block.splitlines())
     assert run([*command, "--operations", "5", "--crashes", "1"]) == 0
+    assert "Writes stop if frankfurt is lost." in capsys.readouterr().out
     assert Path("figures.svg").exists()
     found = json.loads(Path("figures.json").read_text(encoding="utf-8"))
     fields = {*found["clusters"][0], *found["figures"][0]}
-    (row,) = re.findall(r"^\| `--json FILE` \|.*$", TEXT, flags=re.MULTILINE)
+    row = "".join(re.findall(r"^- `(?:clusters|figures)`: .*$", TEXT, flags=re.MULTILINE))
     assert fields | {"clusters", "figures"} == set(re.findall(r"`(\w+)`", row))
 
 
 def test_all_options_are_listed() -> None:
-    options = {name for p in latency.params if isinstance(p, click.Option) for name in (*p.opts, *p.secondary_opts)} - {"--jitter"}
-    names = "".join(re.findall(r"^\| (`--[^|]+)", TEXT, flags=re.MULTILINE))
-    assert set(re.findall(r"`(--[\w-]+)", names)) == options
+    options = [p.opts for p in latency.params if isinstance(p, click.Option) and not p.hidden]
+    named = set(re.findall(r"--[\w-]+", section("cli.md", "ionian latency")))
+    assert [names for names in options if named.isdisjoint(names)] == []
 
 
 def test_links_and_files_lead_somewhere() -> None:

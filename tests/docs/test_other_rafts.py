@@ -19,7 +19,8 @@ ROOT = Path(__file__).parents[2]
 REPORTS = ROOT / "examples" / "other-rafts"
 TRACES = ROOT / "tests" / "data"
 PAGE = (ROOT / "docs" / "other-rafts.md").read_text(encoding="utf-8")
-REASONS = dict(re.findall(r"^\| `(\w+/[^`]*)` \| ([^|]*) \|", PAGE, flags=re.MULTILINE))
+INDEX = (REPORTS / "README.md").read_text(encoding="utf-8")
+REASONS = dict(re.findall(r"^\| `(\w+/[^`]*)` \| ([^|]*) \|", INDEX, flags=re.MULTILINE))
 MISTAKES = re.findall(r"^\|[^|]*\? \| `([^`]*)` \| ([^|]*) \|$", PAGE, flags=re.MULTILINE)
 QUICK = ("candidate's", "votes and", "clamp")
 ALL_REPORTS = "".join(page.read_text(encoding="utf-8") for page in sorted(REPORTS.glob("*.md")))
@@ -64,7 +65,7 @@ def test_a_trace_is_invalid_for_the_reason_given(name):
         assert rule in str(result.invalid_line.reason.rule)
 
 
-def test_the_page_names_every_trace():
+def test_the_index_names_every_trace():
     recorded = {*TRACES.glob("wild/*.gz"), *TRACES.glob("consul/*.gz")}
     assert {TRACES / f"{name}.ndjson.gz" for name in REASONS} == recorded
 

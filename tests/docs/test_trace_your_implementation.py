@@ -17,7 +17,7 @@ import pytest
 from ionian.cli.main import run
 from model_check.traces.ionian.lines import EVENTS, MESSAGES, ROLES, STATE_FIELDS
 from model_check.traces.validate import check_trace
-from tests.docs.pages import outside
+from tests.docs.pages import assert_shown, outside
 
 ROOT = Path(__file__).parents[2]
 DOCUMENT = outside("traces.md", "Traces of etcd/raft")
@@ -50,7 +50,7 @@ def test_the_example_and_what_becomes_of_it(tmp_path: Path, monkeypatch: pytest.
     assert max(json.loads(line).get("commit_index", 0) for line in Path("toy.ndjson").read_text().splitlines()) > 50
     _run_toy(TOY.replace(" and complete\n", "\n"), tmp_path)
     assert run(["trace", "validate", "toy.ndjson"]) == 1
-    assert _without_times(capsys.readouterr().out) == _without_times(BAD)
+    assert_shown(BAD, capsys.readouterr().out)
 
 
 def test_one_file_for_each_node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]) -> None:
@@ -125,10 +125,8 @@ def test_crashes_between_the_write_and_the_line_are_valid(seed: int, tmp_path: P
 
 def test_the_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    validate, validate_all, trace = re.findall(r"```sh\nionian ([^\n]*)\n```", DOCUMENT)
-    assert run(trace.split()) == 0
-    assert run(validate.split()) == 0
-    assert run(validate_all.split()) == 0
+    (block,) = re.findall(r"```sh\n(.*?)```", DOCUMENT, flags=re.DOTALL)
+    assert [run(line.split()[1:]) for line in block.splitlines()] == [0, 0, 0]
 
 
 def test_the_tables_name_what_there_is() -> None:

@@ -17,7 +17,7 @@ from spec.language import Scope
 DOCUMENT = Path(__file__).parents[2] / "docs" / "write-a-spec.md"
 WALK_THROUGH = DOCUMENT.read_text(encoding="utf-8")
 REFERENCE = DOCUMENT.with_name("language.md").read_text(encoding="utf-8")
-STATE, INIT, VOTE, LEAD, INVARIANT, FIXED_VOTE, END, WITNESS, TICKETS, CHANNEL, GREEDY = re.findall(r"```python\n(.*?)```", WALK_THROUGH, flags=re.DOTALL)
+STATE, INIT, VOTE, LEAD, INVARIANT, FIXED_VOTE, END, WITNESS = re.findall(r"```python\n(.*?)```", WALK_THROUGH, flags=re.DOTALL)
 UNFINISHED, BROKEN, STUCK, FIXED, REMOVED, TICKETS_CHECKED, CHANNEL_CHECKED, GREEDY_CHECKED = re.findall(
     r"```text\n\$ (.*?)\n(.*?)```", WALK_THROUGH, flags=re.DOTALL
 )
@@ -32,26 +32,23 @@ WHOLE = (STATE, INIT, FIXED_VOTE, LEAD, INVARIANT, END, WITNESS)
         ((STATE, INIT, FIXED_VOTE, LEAD, INVARIANT), STUCK, 1),
         ((STATE, INIT, FIXED_VOTE, LEAD, INVARIANT, END), FIXED, 0),
         (WHOLE, REMOVED, 1),
-        ((TICKETS,), TICKETS_CHECKED, 0),
-        ((CHANNEL,), CHANNEL_CHECKED, 0),
+        ((), TICKETS_CHECKED, 0),
+        ((), CHANNEL_CHECKED, 0),
+        ((), GREEDY_CHECKED, 1),
     ],
-    ids=["unfinished", "broken", "stuck", "fixed", "with the rule removed", "tickets", "channel"],
+    ids=["unfinished", "broken", "stuck", "fixed", "with the rule removed", "tickets", "channel", "a variant of another file"],
 )
 def test_each_command_prints_what_is_shown(blocks, shown, status, tmp_path, monkeypatch, capsys) -> None:
-    monkeypatch.chdir(tmp_path)
+    monkeypatch.chdir(tmp_path if blocks else DOCUMENT.parents[1])
     monkeypatch.setenv("COLUMNS", "80")
     command, expected = shown
-    Path(shlex.split(command)[2]).write_text("\n".join(blocks), encoding="utf-8")
+    if blocks:
+        Path(shlex.split(command)[2]).write_text("\n".join(blocks), encoding="utf-8")
     assert run(shlex.split(command)[1:]) == status
     captured = capsys.readouterr()
     printed = iter((captured.err + captured.out).splitlines())
     # `...` stands for lines left out. What is left has to come in the same order.
     assert [line for line in expected.splitlines() if line != "..." and line not in printed] == []
-
-
-def test_a_variant_of_another_file(tmp_path, monkeypatch, capsys) -> None:
-    (tmp_path / "tickets.py").write_text(TICKETS, encoding="utf-8")
-    test_each_command_prints_what_is_shown((GREEDY,), GREEDY_CHECKED, 1, tmp_path, monkeypatch, capsys)
 
 
 def test_the_finished_spec_holds_for_four_nodes_and_reaches_its_witness(tmp_path) -> None:

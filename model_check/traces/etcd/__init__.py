@@ -4,6 +4,19 @@ A line is a step of the spec, or a moment within one. The library does not trace
 messages, compaction, pre-votes and rejected membership changes are missing. They are steps of the spec, too, and are taken when
 the next line needs them.
 
+| not in the trace | inferred from |
+|---|---|
+| whether a write was complete at a crash | the state after the restart, and replies that others received |
+| the commit index given to a restarted node | the entries that the application had applied |
+| `ReportUnreachable`, `ReportSnapshot`, compaction | the index from which the leader sends next |
+| a Ready handed out before it is logged | messages that others receive; the Ready must be the node's next line |
+| pre-votes, leadership transfer, reads | a term that some node has reached; a pre-vote is lost only after a Ready as pre-candidate |
+| whether a change is joint, and its place in its batch | the configurations that nodes show, and when |
+| a newer snapshot that the application sends | the line that receives it; it ends within what the sender's application was given |
+| changes that name no node | a log that grows by more entries than its lines show |
+| a change applied after a snapshot that includes it | the line that applies it, which then changes nothing |
+| a change that the application rejects | nodes that continue without it, unless a line shows it applied |
+
 | module | what it does |
 |---|---|
 | `lines.py` | decodes lines, or names the field that is wrong |
