@@ -1,9 +1,11 @@
 """Measures the speed of Ionian and of its peers. With `--write`, each program replaces its section of docs/performance.md.
 
+A section has only the figures that a user needs. The programs also print details, comparisons and targets.
+
 Modules:
 
 - `__main__.py`, `explorers.py`: exploring with Ionian, Spin and TLC.
-- `against_release.py`: searches beside those of an earlier release.
+- `against_release.py`: searches with reductions, also beside an earlier release.
 - `implementation.py`: the cores in `impl/`, and linearizability.
 - `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for `implementation.py`.
 - `runtime.py`, `replicas.py`: `Replica` in three processes.
@@ -11,6 +13,7 @@ Modules:
 - `traces.py`: `trace validate` at a large index, and beside an earlier release.
 - `proofs.py`, `guidance.py`, `latency.py`: proofs, guided runs, and the output in docs/simulate-a-cluster.md.
 - `mutation/`: which mechanical changes of `impl/raft` the refinement tests find.
+- `audit.py`: the cost of the audit.
 - `paxos_states.py`: counts the states of Paxos without a search.
 - `page.py`: tables, targets and `--write`.
 """

@@ -1,4 +1,13 @@
-"""`python -m benchmarks [--quick | --write]`: measure how fast Ionian explores, beside its peers. `--write` updates docs/performance.md."""
+"""`python -m benchmarks [--quick | --write]`: measure how fast Ionian explores, beside its peers. `--write` updates docs/performance.md.
+
+The peers take part if they are found: `spin` and `gcc` on the `PATH`, TLC through `TLA2TOOLS_JAR=/path/to/tla2tools.jar` with `java`.
+All explorers of a space must find the same number of distinct states and the same depth.
+
+- Ionian times exploring, with compiled code at hand, all properties and witnesses checked, and links for shortest counterexamples kept.
+- Spin runs `paxos.pml`: state packed into bytes, guards and updates in C, agreement and validity evaluated only where a step can break
+  them. The times are its own, in hundredths of a second, after code generation and `gcc -O3`.
+- TLC runs what `ionian export tla` writes, with two workers. The times include Java's start, because TLC gives whole seconds.
+"""
 
 from __future__ import annotations
 
@@ -30,35 +39,18 @@ QUICK = (_paxos(1, 2), _paxos(2, 2), _raft(8, (1, 2)))
 LIMITS = {"check": 100, "break": 330}
 """The time limit of each command, in seconds. It is longer than the command's target."""
 
+_LARGE = 1_000_000
+"""Smaller searches are too short for a steady rate."""
+
 _PAGE = """\
 ## Exploring
 
 `python -m benchmarks`. {machine}
-The peers take part if they are found: `spin` and `gcc` on the `PATH`, TLC through `TLA2TOOLS_JAR=/path/to/tla2tools.jar` with `java`.
 
-All explorers of a space found the same number of distinct states and the same depth, or there would be no table.
-Rates are distinct states a second by the median of the runs; no symmetry anywhere. The comparison covers one protocol, and sets fingerprints
-against Spin's exact search. It does not say which tool is faster on your spec.
-
-- **Ionian** times exploring, with compiled code at hand, all properties and witnesses checked, states told apart by
-  64-bit fingerprints, and links for shortest counterexamples kept.
-- **Spin** runs a model written to make it fast (`paxos.pml`: state packed into bytes, guards and updates in C,
-  agreement and validity evaluated only where a step can break them) in its exact searches on one core. The times are
-  its own, in hundredths of a second, after code generation and `gcc -O3`.
-- **TLC** runs what `ionian export tla` writes, with two workers. The times run from start to exit, Java's start
-  included, because TLC gives whole seconds.
+These searches use no reductions, and are timed without compiling. Spin runs [a model written for speed](../benchmarks/paxos.pml), and compares whole states;
+Ionian compares 64-bit fingerprints. One protocol does not show which tool is faster on your spec.
 
 {explorations}
-
-### Compiling
-
-Seconds before exploring, each in a process of its own: with an empty cache, then with the program in it.
-
-{compilings}
-
-### Commands
-
-From start to exit, each with an empty cache, so that compiling is in it.
 
 {commands}
 """
@@ -124,10 +116,13 @@ def targets(found: Found) -> list[Row]:
     ]
 
 
+def _memory(e: Exploration) -> str:
+    return "" if e.memory is None else f"{e.memory / 1e6:,.0f} MB"
+
+
 def _exploration(e: Exploration) -> Row:
-    memory = "" if e.memory is None else f"{e.memory / 1e6:,.0f} MB"
     times = f"{min(e.seconds):.3f}", f"{e.median:.3f}", str(len(e.seconds))
-    return e.space.name, e.explorer, str(e.workers), f"{e.states:,}", str(e.depth), *times, f"{e.rate:,.0f}", memory
+    return e.space.name, e.explorer, str(e.workers), f"{e.states:,}", str(e.depth), *times, f"{e.rate:,.0f}", _memory(e)
 
 
 def _commands(found: Found) -> str:
@@ -144,21 +139,30 @@ def _commands(found: Found) -> str:
     return "\n\n".join(parts) or "None was measured."
 
 
-def render(found: Found) -> str:
-    """The page."""
-    packages = {name: metadata.version(name) for name in ("numpy", "llvmlite")}
+def details(found: Found) -> str:
+    """All figures, for whoever measures."""
     header = ["space", "explorer", "workers", "distinct states", "depth", "best s", "median s", "runs", "states/s", "memory"]
+    explorations = table(header, map(_exploration, found.explorations))
+    compilings = [(name, f"{first:.1f}", f"{cached:.2f}") for name, (first, cached) in found.compilings.items()]
+    return "\n\n".join([explorations, table(["compiling", "first s", "from the cache s"], compilings), _commands(found)])
+
+
+def render(found: Found) -> str:
+    """The section of the page."""
+    large = sorted((e for e in found.explorations if e.states > _LARGE), key=lambda e: e.space.name)
+    rows = [(e.space.name, e.explorer, str(e.workers), f"{e.rate:,.0f}", _memory(e)) for e in large]
+    commands = [f"`ionian {name} raft` takes {wall:.1f} s" for name, (wall, _) in found.commands.items()]
     return found.page(
         _PAGE,
-        packages | explorers.versions(),
-        explorations=table(header, [_exploration(e) for e in sorted(found.explorations, key=lambda e: e.space.name)]),
-        compilings=table(["program", "first s", "from the cache s"], [(n, f"{first:.1f}", f"{c:.2f}") for n, (first, c) in found.compilings.items()]),
-        commands=_commands(found),
+        {"llvmlite": metadata.version("llvmlite")} | explorers.versions(),
+        explorations=table(["space", "explorer", "workers", "distinct states/s", "memory"], rows),
+        commands=f"With an empty cache, {' and '.join(commands)}." if commands else "",
     )
 
 
 def _page(quick: bool) -> tuple[str, bool]:
     found = measure(quick)
+    print(details(found), end="\n\n")
     print_targets(targets(found))
     return render(found), found.failed
 

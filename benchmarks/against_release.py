@@ -1,6 +1,10 @@
-"""`python -m benchmarks.against_release CHECKOUT [--rows ROW ...]`: searches beside those of b66f991.
+"""`python -m benchmarks.against_release [CHECKOUT] [--rows ROW ...]`: searches with reductions.
 
-CHECKOUT is a folder with that release, as `git worktree add` makes one. It is not changed.
+CHECKOUT is a folder with b66f991, as `git worktree add` makes one. It is not changed. With it, the
+ratios to that release are printed, too. Without it, this checkout stands on both sides.
+
+Short runs are repeated, and give their median. The gain of a second worker varies much between
+runs: both cores stay busy, but the same search costs more processor time.
 """
 
 from __future__ import annotations
@@ -32,14 +36,12 @@ from benchmarks.page import (
 GIGABYTE = 10**9
 FIGURE_8 = "--terms 4 --index 1 --without commit-only-entries-of-the-current-term"
 _PAGE = """\
-## Beside release b66f991
+## Searches with reductions
 
-`python -m benchmarks.against_release CHECKOUT`. {machine}
+`python -m benchmarks.against_release`. {machine}
 
-A scope of Raft is nodes/terms/entries, one of Paxos acceptors/ballots/values. A *search* has one worker and optimized code, and
-leaves out preparing and the audit. A *command* runs from start to exit on all cores; a cold one has an empty cache.
-Short runs are repeated, and give their median. The gain of a second worker varies much between runs: both cores stay busy,
-but the same search costs more processor time.
+Scopes are nodes/terms/entries, or acceptors/ballots/values. A *search* has one worker, and leaves out compiling and the audit.
+A *command* runs from start to exit on all cores; a cold one has an empty cache.
 
 {rows}
 """
@@ -66,11 +68,17 @@ class Ratio:
 
     @property
     def row(self) -> Row:
-        """The row of the page."""
+        """Both runs, and their ratio."""
         states = f"{self.ours.states:,}" if self.ours.states else ""
         memory = f"{self.ours.memory / 1e6:,.0f} MB" if self.ours.memory else ""
         times = f"{self.ours.seconds:.2f}", f"{self.beside}: {self.theirs.seconds:.2f} s"
         return self.work, states, memory, *times, _times(self.ours.seconds / self.theirs.seconds)
+
+    @property
+    def figures(self) -> Row:
+        """The row of the page: only our run."""
+        work, _, memory, seconds, *_ = self.row
+        return work, seconds, memory
 
     @property
     def target(self) -> Row:
@@ -205,16 +213,19 @@ def measure(checkout: Path, rows: Sequence[str], quick: bool) -> tuple[str, bool
             ratios += comparison.symmetry(depth=6)
         for name in () if quick else rows:
             found.attempt(name, lambda name=name: ratios.extend(ROWS[name](comparison)))
-    print_targets(ratio.target for ratio in ratios)
-    header = ["work", "states", "memory", "s", "beside", "ratio"]
-    return found.page(_PAGE, {}, rows=table(header, (ratio.row for ratio in ratios))), found.failed
+    if checkout != ROOT:
+        header = ["work", "states", "memory", "s", "beside", "ratio"]
+        print(table(header, (ratio.row for ratio in ratios)), end="\n\n")
+        print_targets(ratio.target for ratio in ratios)
+    figures = table(["work", "s", "memory"], (ratio.figures for ratio in ratios))
+    return found.page(_PAGE, {}, rows=figures), found.failed
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Read the command line. `--quick` and `--write` are as for the other benchmarks."""
     parser = argparse.ArgumentParser(description=__doc__, epilog="Also: --quick, or --write.")
-    parser.add_argument("checkout", type=Path, metavar="CHECKOUT")
-    usual = [name for name in ROWS if name != "whole-symmetry"]
+    parser.add_argument("checkout", type=Path, nargs="?", default=ROOT, metavar="CHECKOUT")
+    usual = [name for name in ROWS if name not in ("whole-symmetry", "unreduced")]
     parser.add_argument("--rows", nargs="+", choices=ROWS, default=usual)
     asked, others = parser.parse_known_args(arguments)
     checkout = asked.checkout.resolve()

@@ -160,7 +160,7 @@ def versions() -> dict[str, str]:
     """The versions of the peers."""
     found = {"Spin": "not found", "TLC": "not found"}
     if not spin_missing():
-        found["Spin"] = call(["spin", "-V"]).split(" -- ")[0].strip()
+        found["Spin"] = call(["spin", "-V"]).split(" -- ")[0].strip().removeprefix("Spin Version ")
     if not tlc_missing():
         done = subprocess.run(["java", "-cp", os.environ[JAR], "tlc2.TLC"], capture_output=True, text=True, check=False)
         found["TLC"] = next((line for line in done.stdout.splitlines() if "Version" in line), "unknown")

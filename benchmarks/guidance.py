@@ -1,4 +1,15 @@
-"""`python -m benchmarks.guidance`: do random runs find more if the spec guides them?"""
+"""`python -m benchmarks.guidance`: do random runs find more if the spec guides them?
+
+It compares three ways to make runs, in the same processor time. None uses the scripted scenarios or situations.
+
+- *single events*: plain chance. Each run has 1,000 random ticks, deliveries, writes and crashes (`conformance/making/chaos.py`).
+- *actions*: each run has 40 random actions, such as an election that reaches some nodes (`conformance/making/schedules.py`).
+- *guided actions*: most runs repeat the shortest known way to a rare abstract state of the spec, and then take 20 random actions.
+
+It prints two tables. The first counts abstract states, which leave out the names of nodes and the size of terms, ballots and indices.
+The guide aims at these very states, so that table favours it. In the second, each cell has the hunts that found a mistake, and the
+mean time of all hunts.
+"""
 
 from __future__ import annotations
 
@@ -35,24 +46,8 @@ PAGE = """\
 
 `python -m benchmarks.guidance`. {machine}
 
-{answer}
-
-The tables compare three ways to make runs with {nodes} nodes, in the same processor time. None uses the scripted scenarios or situations.
-
-- *single events*: plain chance. Each run has 1,000 random ticks, deliveries, writes and crashes (`conformance/making/chaos.py`).
-- *actions*: each run has 40 random actions, such as an election that reaches some nodes (`conformance/making/schedules.py`).
-- *guided actions*: most runs repeat the shortest known way to a rare abstract state of the spec, and then take 20 random actions.
-
-`ionian refine impl` makes all three for Raft and Multi-Paxos. For Single-Decree Paxos it makes only single events, which do best there.
-An abstract state leaves out the names of nodes and the size of terms, ballots and indices.
-
-{states}
-
-A hunt ends when it finds the mistake, or after {seconds:g} s. Each cell has the hunts that found the mistake, and the mean time of all hunts.
-
-{mistakes}
-
-So few hunts cannot show a small difference. The guide aims at the very states that the first table counts, so that table favours it.
+A hunt has {seconds:g} s to find a planted mistake, with {nodes} nodes. {answer}
+So few hunts cannot show a small difference. `ionian refine impl` uses all three ways, but for Single-Decree Paxos only plain chance, which does best there.
 """
 
 
@@ -100,14 +95,9 @@ def measure(quick: bool) -> tuple[str, bool]:
         for mistake, cells in results.items()
     ]
     plain, actions, guided = (sum(one[1] for one in cell) for cell in results["all"])
-    page = PAGE.format(
-        answer=f"Of {hunts * len(MISTAKES)} hunts for planted mistakes, plain chance wins {plain}, actions win {actions}, and guided actions win {guided}.",
-        nodes=NODES,
-        seconds=seconds,
-        states=table((f"abstract states in {2 * seconds:g} s", *WAYS), states),
-        mistakes=table(("mistake", *WAYS), rows),
-        machine=conditions(),
-    )
+    print(table((f"abstract states in {2 * seconds:g} s", *WAYS), states), table(("mistake", *WAYS), rows), sep="\n\n", end="\n\n")
+    wins = f"plain chance wins {plain}, larger random actions win {actions}, and actions that the spec guides win {guided}"
+    page = PAGE.format(answer=f"Of {hunts * len(MISTAKES)} hunts, {wins}.", nodes=NODES, seconds=seconds, machine=conditions())
     return page, any(failed for found in correct.values() for _, failed, _ in found)
 
 

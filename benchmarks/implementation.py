@@ -1,4 +1,8 @@
-"""`python -m benchmarks.implementation [--quick | --write]`: measure the implementation. `--write` updates docs/performance.md."""
+"""`python -m benchmarks.implementation [--quick | --write]`: measure the implementation. `--write` updates docs/performance.md.
+
+`cores.py` and `histories.py` have the methods. The compiled core needs mypyc and a C compiler. PySyncObj takes part if it is installed:
+three processes that talk over TCP. Its rate is only printed, and does not show which library is faster, because the cores have no network.
+"""
 
 from __future__ import annotations
 
@@ -16,42 +20,17 @@ _PAGE = """\
 ## The implementation
 
 `python -m benchmarks.implementation`. {machine}
-Two parts need more than Python: PySyncObj (installed), and the compiled core (mypyc and a C compiler).
 
 ### Cores
 
-How many entries does a cluster commit per second? Three nodes run in one process, in memory, with entries of 16 bytes. All three persist, acknowledge,
-commit and apply every entry. The figures are entries per second of processor time, the best of {repeats} runs.
-
-- *One by one*: the leader proposes the next entry as soon as the last one is committed.
-- *Batches*: the same, with 64 entries in each proposal.
-- *Alone*: the leader proposes the next entry when all nodes have finished the last one.
-- *Compiled*: the same source, [compiled by mypyc](raft-core.md#compile-the-raft-core).
+Three nodes run in one process, in memory, and commit and apply entries of 16 bytes.
+The figures are entries per second of processor time, the best of {repeats} runs.
 
 {rates}
 
-Does a longer log cost more? Microseconds to commit one entry on all three nodes, by the length of the log:
-
-{lengths}
-
-Memory in bytes. *An entry*: 16 bytes of data, in the log and in the storage of one node, with all Python objects. *A follower*: what its leader keeps about it.
-
-{memory}
-
-### Another implementation
-
-PySyncObj is a Raft library for Python. Three processes on this machine talk over TCP and write nothing to disk. The figures are commands per second of wall
-time at the leader. They do not show which library is faster: the cores above run without network and processes.
-
-{peer}
-
 ### Linearizability
 
-How long does `ionian linearize` take? Seconds of processor time for the slowest history of each kind. The simulated histories have 2,000 operations by 50
-clients of five Raft nodes, with random faults. Each key is checked on its own, so one key for all clients is the hardest case: up to 50 operations are
-pending at once. Nobody reads nine values in ten. A search stops after a minute.
-
-{histories}
+Simulated key-value histories have 2,000 operations by 50 clients, on one key or ten. Nobody reads nine values in ten. {histories}
 """
 
 
@@ -111,27 +90,35 @@ def targets(found: Found) -> list[Row]:
     return rows + target("Histories: each has the known verdict in under 2 s", measured)
 
 
+def details(found: Found) -> str:
+    """All figures, for whoever measures."""
+    best = [(name, *(f"{max(rates):,.0f}" for rates in (r.one_by_one, r.batches, r.alone))) for name, r in found.rates.items()]
+    lengths = [(name, *(f"{us:.1f}" for us in costs)) for name, costs in found.lengths.items()]
+    memory = [(name, f"{entry:.0f}", f"{follower:.0f}") for name, (entry, follower) in found.memory.items()]
+    checked = [(j.kind, str(j.histories), f"{j.operations:,}", j.verdicts, f"{j.slowest:.3f}") for j in found.histories]
+    tables = [
+        table(["entries/s", "one by one", "batches of 64", "alone"], best),
+        table(["microseconds for an entry", *(f"{n:,} entries" for n in cores.LENGTHS)], lengths),
+        table(["bytes", "an entry", "a follower"], memory),
+        table(["PySyncObj, outstanding", "commands/s"], [(f"{window:,}", f"{rate:,.0f}") for window, rate in found.peer.items()]),
+        table(["histories", "how many", "operations, at most", "verdicts", "slowest s"], checked),
+    ]
+    return "\n\n".join(tables)
+
+
 def render(found: Found, repeats: int) -> str:
-    """The page."""
-    best = {name: (max(r.one_by_one), max(r.batches), max(r.alone)) for name, r in found.rates.items()}
-    return found.page(
-        _PAGE,
-        {"PySyncObj": pysyncobj_peer.version()},
-        repeats=repeats,
-        rates=table(["core", "one by one", "batches of 64", "alone"], [(name, *(f"{rate:,.0f}" for rate in b)) for name, b in best.items()]),
-        lengths=table(["core", *(f"{n:,} entries" for n in cores.LENGTHS)], [(name, *(f"{us:.1f}" for us in costs)) for name, costs in found.lengths.items()]),
-        memory=table(["core", "an entry", "a follower"], [(name, f"{entry:.0f}", f"{follower:.0f}") for name, (entry, follower) in found.memory.items()]),
-        peer=table(["outstanding", "commands/s"], [(f"{window:,}", f"{rate:,.0f}") for window, rate in found.peer.items()]),
-        histories=table(
-            ["histories", "how many", "operations, at most", "verdicts", "slowest s"],
-            [(j.kind, str(j.histories), f"{j.operations:,}", j.verdicts, f"{j.slowest:.3f}") for j in found.histories],
-        ),
-    )
+    """The section of the page."""
+    rates = [(name, f"{max(r.one_by_one):,.0f}", f"{max(r.batches):,.0f}") for name, r in found.rates.items()]
+    slowest = max((checked.slowest for checked in found.histories), default=0.0)
+    verdicts = ", ".join(sorted({checked.verdicts for checked in found.histories}))
+    checks = f"The slowest check takes {slowest:.2f} s of processor time, and the verdicts are {verdicts}." if verdicts else ""
+    return found.page(_PAGE, {}, repeats=repeats, rates=table(["core", "one by one", "batches of 64"], rates), histories=checks)
 
 
 def _page(quick: bool) -> tuple[str, bool]:
-    scale, repeats, seconds = (100, 1, 0.5) if quick else (1, 5, 10.0)
+    scale, repeats, seconds = (100, 1, 0.5) if quick else (1, 3, 3.0)
     found = measure(scale, repeats, seconds)
+    print(details(found), end="\n\n")
     print_targets(targets(found))
     return render(found, repeats), found.failed
 

@@ -1,7 +1,8 @@
 """`python -m benchmarks.proofs [--write]`: time the proofs and bounded checks with several seeds, and compare them with mypyvy.
 
 `OLDER_Z3` may name a folder with an older z3-solver (`pip install --no-deps --target FOLDER z3-solver==4.13.4.0`). The proofs are
-then repeated with it. mypyvy takes part if `MYPYVY` is the path of its `mypyvy.py`, and this Python can run it.
+then repeated with it. mypyvy takes part if `MYPYVY` is the path of its `mypyvy.py`, and this Python can run it; it proves simpler
+models of the same protocols. Both comparisons are only printed.
 """
 
 from __future__ import annotations
@@ -18,14 +19,13 @@ from typing import Any
 
 from benchmarks.page import PERFORMANCE, ROOT, Row, call, conditions, ionian, print_targets, publish, table, target
 
-SEEDS = range(5)
+SEEDS = range(2)
 OLDER, PEER = "OLDER_Z3", "MYPYVY"
 
 FIGURE_8 = ("--nodes", "3", "--terms", "4", "--index", "1", "--from", "docs/figure-8.itf.json", "--depth", "8")
 FIGURE_8_RULE = ("--without", "commit only entries of the current term")
-BOUNDED = {values: ("bmc", "raft", "--nodes", "3", "--terms", "3", "--index", "2", "--values", values, "--depth", "10") for values in ("1", "2")}
-NEAR = {True: ("bmc", "raft", *FIGURE_8_RULE, *FIGURE_8), False: ("bmc", "raft", *FIGURE_8)}
-INDUCTION = ("prove", "raft", *FIGURE_8_RULE, "--action", "advance_commit", "--lemma", "commit_points_are_justified")
+BOUNDED = {"deep": ("bmc", "raft", "--terms", "3", "--depth", "10")}
+NEAR = ("bmc", "raft", *FIGURE_8_RULE, *FIGURE_8)
 
 COVERS = {
     "paxos": "`spec/paxos.py`, with all messages: agreement, validity, refinement of Voting",
@@ -38,21 +38,10 @@ _PAGE = """\
 ## Proofs
 
 `python -m benchmarks.proofs`. {machine}
-Times run from start to exit. The proofs of Paxos and Raft are repeated with five seeds, and the slowest run is shown.
 
-{proofs}
+Times run from start to exit. Paxos and Raft are proved with several seeds, and the slowest run is shown.
 
-{older}
-
-### Bounded checks
-
-{bounded}
-
-### Another tool
-
-mypyvy proves simpler models of the same protocols.
-
-{peer}
+{runs}
 """
 
 
@@ -144,18 +133,13 @@ def _page(quick: bool) -> tuple[str, bool]:
     if quick:
         return proof_table([measure("prove", "voting")]), False
     proofs, older = prove(), os.environ.get(OLDER, "")
-    repeated = prove(older) if older else []
-    deployed = [measure("prove", spec, "--jobs", "2") for spec in ("deployed-raft", "any-raft")]
-    bounded = [measure(*arguments) for arguments in (*BOUNDED.values(), *NEAR.values(), INDUCTION)]
+    others = [measure("prove", spec, "--jobs", "2") for spec in ("multi-paxos", "deployed-raft", "any-raft")]
+    bounded = [measure(*arguments) for arguments in (*BOUNDED.values(), NEAR)]
+    print(proof_table([*proofs, *others, *(prove(older) if older else [])]), peer(worst_runs(proofs)), sep="\n\n", end="\n\n")
     print_targets(targets(proofs, bounded))
-    page = _PAGE.format(
-        machine=conditions(),
-        proofs=proof_table([*worst_runs(proofs), *deployed]),
-        older=proof_table(worst_runs(repeated)) if repeated else f"Not measured with an older solver: set {OLDER} to a folder that contains one.",
-        bounded=table(["command", "verdict", "s"], [(f"`{m.command}`", m.result["verdict"], f"{m.seconds:.1f}") for m in bounded]),
-        peer=peer(worst_runs(proofs)),
-    )
-    return page, False
+    rows = [(f"`{m.command}`", m.result["verdict"], f"{m.seconds:.1f}") for m in (*worst_runs(proofs), *others, *bounded)]
+    solver = proofs[0].result["solver"]
+    return _PAGE.format(machine=conditions(solver=solver), runs=table(["command", "verdict", "s"], rows)), False
 
 
 if __name__ == "__main__":

@@ -1,6 +1,9 @@
 """`python -m benchmarks.runtime [ROW ...] [--quick | --write]`: `Replica` in three processes.
 
 The rows are rate, latency, failover, growth and snapshot; by default all.
+PySyncObj takes part if it is installed. It runs with and without batches, and the better rate
+counts. The round trip is between two processes with blocking sockets; the fsync follows an append,
+with no other writer. The disk is that of `TMPDIR`.
 """
 
 from __future__ import annotations
@@ -23,11 +26,10 @@ from benchmarks.replicas import COMMAND, ELECTION_TIMEOUT, LONGEST, SPAWN, VALUE
 _PAGE = """\
 ## Replicas
 
-`python -m benchmarks.runtime [rate] [latency] [failover] [growth] [snapshot]`. {machine}
+`python -m benchmarks.runtime`. {machine}
 
-Three processes on loopback share the cores and one disk (`TMPDIR`), with default options; every write is synced. Commands have 16 bytes, and are
-submitted in the leader's process. PySyncObj takes part if it is installed; it writes nothing to disk, and runs with and without batches:
-the better rate counts. The round trip is between two processes with blocking sockets; the fsync follows an append, with no other writer.
+Three processes on loopback share the cores and one disk, with default options, and sync every write. Commands have 16 bytes, and are
+submitted in the leader's process. PySyncObj, a Raft library for Python, writes nothing to disk here.
 
 {rows}
 """

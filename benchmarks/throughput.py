@@ -1,6 +1,6 @@
 """`python -m benchmarks.throughput [--quick | --write]`: how fast clusters are simulated, and checked against their specs, on one core.
 
-It writes a section of docs/performance.md. All times are processor time.
+It writes a section of docs/performance.md. All times are processor time, and include the work of the nodes and of the network.
 """
 
 from __future__ import annotations
@@ -10,7 +10,6 @@ import tempfile
 from collections import Counter
 from collections.abc import Callable, Iterator
 from functools import partial
-from itertools import product
 from pathlib import Path
 
 from benchmarks.page import PERFORMANCE, conditions, publish, timed
@@ -29,14 +28,15 @@ SECTION = """\
 ## Simulation, refinement and traces
 
 `python -m benchmarks.throughput`. {machine}
-An event is a message that arrives, a tick, a command, a disk write, a crash or a restart.
-The time includes the work of the nodes and of the network, on one core.
+
+The figures are per second of processor time, for three nodes under faults.
+An event is a message, a tick, a command, a disk write, a crash or a restart.
 
 ```text
 {figures}
 ```
 """
-NODES = (3, 5)
+NODES = 3
 
 
 def simulate(cluster: Cluster, seconds: int, faulty: bool, seed: int, tracer: TraceLines | None = None) -> Counter[str]:
@@ -67,47 +67,37 @@ def check(run: Callable[[int, int], Outcome], nodes: int, seed: int) -> Counter[
 
 
 def rates(name: str, run: Callable[[int], Counter[str]], seeds: int, repeats: int) -> str:
-    """A line with the events a second in the runs of some seeds: the best repetition, all repetitions, and the counts."""
+    """A line with the events a second in the runs of some seeds: the best repetition, and the number of events."""
     found = []
     for _ in range(repeats):
         counts, seconds = timed(lambda: sum(map(run, range(seeds)), Counter()))
         found.append(counts["events"] / seconds)
-    return f"  {name:46} {max(found):>8,.0f}   ({', '.join(f'{r:,.0f}' for r in found)}) of {', '.join(f'{n:,} {what}' for what, n in counts.items())}"
+    return f"{name:32} {max(found):>8,.0f} in runs of {counts['events']:,} events"
 
 
 def traces(nodes: int, seeds: int, seconds: int) -> str:
-    """A line with the lines of traces that are validated a second, and the seconds of the simulation without and with a tracer."""
-    count = plain = traced = validating = 0
+    """A line with the lines of traces that are validated a second."""
+    count = validating = 0
     for seed in range(seeds):
-        lines, run = [], partial(simulate, draw_cluster(seed, "raft", nodes), seconds, True, seed)
-        plain += timed(run)[1]
-        traced += timed(run, TraceLines(lines.append))[1]
+        lines = []
+        simulate(draw_cluster(seed, "raft", nodes), seconds, True, seed, TraceLines(lines.append))
         with tempfile.NamedTemporaryFile() as file:
             Path(file.name).write_text("".join(f"{line}\n" for line in lines), encoding="utf-8")
             result, spent = timed(check_trace, Path(file.name))
         assert result.verdict == "valid", result
         count, validating = count + len(lines), validating + spent
-    return f"  {nodes} nodes, faults  {count / validating:>8,.0f} of {count:,} lines;  {plain:.2f} s, {traced:.2f} s"
+    return f"{'a trace, validated':32} {count / validating:>8,.0f} in runs of {count:,} lines"
 
 
 def figures(quick: bool) -> Iterator[str]:
     """Measure, line by line."""
-    repeats = 1 if quick else 3
-    yield "simulated events per second of processor time: best (all)"
-    for protocol, nodes, faulty in product(PROTOCOLS, NODES, (False, True)):
-        run = partial(simulate, Cluster(protocol, nodes), 1 if quick else 6, faulty)
-        yield rates(f"{protocol}, {nodes} nodes, {'faults' if faulty else 'no faults'}", run, 5, repeats)
-    yield "events checked against the spec, per second of processor time: best (all)"
-    for protocol, nodes in product(PROTOCOLS, NODES):
-        runs = IMPLEMENTATIONS[protocol.replace("-", "_")]
-        kinds = [("anything at any time", runs.chaos, 20), ("simulated, with faults", runs.simulation, 20)]
-        if protocol == "raft":
-            kinds.append(("one command after another", steady, 2))
-        for kind, run, seeds in kinds:
-            yield rates(f"{protocol}, {nodes} nodes, {kind}", partial(check, run, nodes), 1 if quick else seeds, repeats)
-    yield "lines validated per second of processor time; seconds of the simulation without a tracer, and with one"
-    for nodes in NODES:
-        yield traces(nodes, 1, 1) if quick else traces(nodes, 10, 5)
+    repeats, seeds = (1, 1) if quick else (3, 20)
+    yield rates("raft, simulated", partial(simulate, Cluster("raft", NODES), 1 if quick else 6, True), 5, repeats)
+    for protocol in PROTOCOLS:
+        run = IMPLEMENTATIONS[protocol.replace("-", "_")].simulation
+        yield rates(f"{protocol}, with its spec", partial(check, run, NODES), seeds, repeats)
+    yield rates("raft, with its spec, no faults", partial(check, steady, NODES), 1, repeats)
+    yield traces(NODES, 1, 1) if quick else traces(NODES, 10, 5)
 
 
 def _section(quick: bool) -> tuple[str, bool]:

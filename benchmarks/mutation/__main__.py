@@ -27,15 +27,14 @@ _FIRST_SEEDS = 1
 SECTION = """## Mutants
 
 `python -m benchmarks.mutation` takes a seeded sample of the changes that mutmut makes in `impl/raft`.
-Each gets the runs of `ionian refine impl raft`, up to the first divergence. One that is labelled harmless gets only the first seed.
-Of {run} mutants, {harmful} count as changing safety or progress: all but the survivors of other classes.
-The command finds {found} of them ({share:.1%}); at first try it found {first} ({first_share:.1%}).
+Of {run} mutants, {harmful} count as changing safety or progress: all but
+[the survivors that are model-labelled as harmless](../benchmarks/mutation/survivors.toml).
+`ionian refine impl raft` finds {found} of them ({share:.1%}); at first try it found {first} ({first_share:.1%}).
 
 {table}
 
-The classes are model-labelled: [each survivor, with its reason](../benchmarks/mutation/survivors.toml).
-Mutants that diverge were not labelled. Many mechanical changes are crude, and raise an error in the first run.
-So this share says less about subtle mistakes than [the first tries on unseen changes](evidence.md#tested) do.
+Many mechanical changes are crude, and raise an error at once.
+So this says less about subtle mistakes than [the first tries on unseen changes](evidence.md#tested) do.
 """
 
 

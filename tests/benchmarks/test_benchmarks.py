@@ -9,7 +9,7 @@ import pytest
 
 from benchmarks import __main__ as benchmark
 from benchmarks import explorers
-from benchmarks.__main__ import FULL, QUICK, Found, render, targets
+from benchmarks.__main__ import FULL, QUICK, Found, details, render, targets
 from benchmarks.explorers import Exploration
 from benchmarks.page import BenchmarkError, publish
 
@@ -89,8 +89,15 @@ def test_what_was_not_measured_is_neither_met_nor_missed():
     assert {mark for _, _, mark in targets(Found())} == {"not measured"}
 
 
-def test_the_page_says_it_all():
+def test_the_page_has_the_large_searches_and_the_commands():
     page = render(figures())
+    assert "| Paxos, 3 acceptors, 4 ballots, 2 values | Ionian | 2 | 2,055,016 |  |" in page
+    assert "3 ballots" not in page
+    assert "`ionian break raft` takes 301.0 s." in page
+
+
+def test_the_page_and_the_details_say_it_all():
+    page = f"{details(figures())}\n{render(figures())}"
     lines = page.splitlines()
     assert "| Paxos, 3 acceptors, 3 ballots, 2 values | Ionian | 1 | 185,369 | 24 | 0.010 | 0.100 | 3 | 1,853,690 | 40 MB |" in lines
     assert "`ionian break raft`: 301.0 s" in page
@@ -98,7 +105,7 @@ def test_the_page_says_it_all():
     assert "| vote once per term | violated | election_safety | 8 | 1.5 |" in lines
     assert "witnesses not reached: a_leader_is_deposed." in page
     assert "- TLC: TLA2TOOLS_JAR is not set" in lines
-    columns = {m.count("|") for m in re.findall(r"^\| (?:space|---|Paxos, 3 acceptors).*states/s.*$", page, re.MULTILINE)}
+    columns = {m.count("|") for m in re.findall(r"^\| (?:space|---|Paxos, 3 acceptors).*states/s.*$", details(figures()), re.MULTILINE)}
     assert columns == {11}
 
 

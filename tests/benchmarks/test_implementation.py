@@ -13,7 +13,7 @@ import pytest
 from benchmarks import compiled, cores, histories, implementation, pysyncobj_peer
 from benchmarks.cores import CORES, Cluster, Core, Rates
 from benchmarks.histories import Checked
-from benchmarks.implementation import Found, render, targets
+from benchmarks.implementation import Found, details, render, targets
 from benchmarks.page import BenchmarkError, publish
 
 EACH_CORE = pytest.mark.parametrize("core", CORES.values(), ids=CORES)
@@ -94,9 +94,11 @@ def test_targets_are_held_against_the_best_of_the_runs() -> None:
     assert {mark for _, _, mark in targets(Found())} == {"not measured"}
 
 
-def test_the_page_says_it_all() -> None:
-    lines = render(FOUND, 2).splitlines()
+def test_the_page_and_the_details_say_it_all() -> None:
+    assert "takes 0.50 s of processor time, and the verdicts are as known." in render(FOUND, 2)
+    lines = f"{details(FOUND)}\n{render(FOUND, 2)}".splitlines()
     for line in (
+        "| Raft | 50,001 | 799,999 |",
         "| Raft | 50,001 | 799,999 | 30,000 |",
         "| Multi-Paxos | 10.0 | 10.0 | 10.0 | 15.5 |",
         "| Raft | 66 | 235 |",

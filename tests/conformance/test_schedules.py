@@ -43,7 +43,9 @@ def test_a_guided_run_finds_a_mistake_and_can_be_repeated():
     assert failure.play.replay()[0] is None
 
 
-def test_the_table_can_be_made_again():
+def test_the_table_can_be_made_again(capsys):
     page, failed = guidance.measure(quick=True)
     assert not failed
-    assert all(mistake in page for _, mistake in guidance.MISTAKES)
+    assert f"Of {len(guidance.MISTAKES)} hunts, " in page
+    printed = capsys.readouterr().out
+    assert all(mistake in printed for _, mistake in guidance.MISTAKES)

@@ -1,0 +1,26 @@
+"""docs/performance.md has the words of the programs that write it."""
+
+import pkgutil
+import string
+
+import pytest
+
+from tests.docs.pages import section
+
+TEMPLATES = [
+    "__main__:_PAGE",
+    "against_release:_PAGE",
+    "guidance:PAGE",
+    "implementation:_PAGE",
+    "proofs:_PAGE",
+    "runtime:_PAGE",
+    "throughput:SECTION",
+]
+
+
+@pytest.mark.parametrize("name", TEMPLATES)
+def test_a_section_follows_its_template(name):
+    heading, _, template = pkgutil.resolve_name(f"benchmarks.{name}").partition("\n")
+    text = section("performance.md", heading.removeprefix("## ")) + "\n"
+    for words, *_ in string.Formatter().parse(template):
+        assert words in text
