@@ -44,4 +44,4 @@ def test_the_figures_agree_with_those_of_tlc() -> None:
 def test_planted_mistakes_are_counted() -> None:
     rows = re.findall(r"^\| .*\.py`", (ROOT / "tests" / "conformance" / "MUTANTS.md").read_text(encoding="utf-8"), flags=re.MULTILINE)
     for page in (EVIDENCE, README):
-        assert f"; {len(rows)} planted mistakes are found" in page
+        assert f" {len(rows)} planted mistakes are found" in page

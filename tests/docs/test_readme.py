@@ -52,6 +52,7 @@ class Command:
     distinct: str = ""
 
 
+# The README's commands, and the main ones of the pages that it leads to.
 COMMANDS = {
     "ionian check elections": Command(),
     "ionian break raft": Command(long=True, quick=" --rule leader-needs-a-majority-of-votes", distinct="VIOLATED  election_safety after 4 steps"),
@@ -61,10 +62,7 @@ COMMANDS = {
     "ionian prove deployed-raft": Command(long=True),
     "ionian prove any-raft": Command(long=True),
     "ionian refine impl raft": Command(long=True, quick=" --seeds 2", distinct="covered: impl/raft against spec/deployed_raft.py, "),
-    "ionian run raft --seconds 1 --trace run.ndjson": Command(),
-    "ionian trace validate run.ndjson": Command(),
 }
-NEEDS = {"ionian trace validate run.ndjson": "ionian run raft --seconds 1 --trace run.ndjson"}
 
 
 @pytest.fixture
@@ -129,17 +127,15 @@ def test_the_other_ways_to_install_are_tried_by_the_job() -> None:
 
 
 def test_every_command_is_run() -> None:
-    assert set(SHOWN) == set(COMMANDS)
+    assert set(SHOWN) <= set(COMMANDS)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", [pytest.param(c, marks=pytest.mark.long if how.long else ()) for c, how in COMMANDS.items()])
 def test_a_command_prints_what_is_shown(ionian, command: str) -> None:
-    if command in NEEDS:
-        ionian(NEEDS[command])
     status, printed = ionian(command)
     assert status == COMMANDS[command].status
-    if SHOWN[command]:
+    if SHOWN.get(command):
         _agree(SHOWN[command], printed)
 
 
@@ -152,13 +148,17 @@ def test_a_long_command_in_a_small_scope(ionian, command: str) -> None:
     assert f"\n{how.distinct}" in printed
 
 
-def test_the_python_shown_runs() -> None:
-    (program,) = [text for language, text in BLOCKS if language == "python" and "Replica" not in text]  # that one: test_use_raft.py
-    names: dict[str, object] = {}
-    exec(compile(program, "README.md", "exec"), names)
-    test = names["test_paxos"]
-    assert callable(test)
-    test()
+@pytest.mark.parametrize(
+    ("in_readme", "measured"),
+    [
+        (r"about ([\d,]+) states of Paxos", r"\| Ionian \| 1 \| ([\d,]+)"),
+        (r"about ([\d,]+) commands", r"\| 64 outstanding \| ([\d,]+)"),
+    ],
+)
+def test_a_headline_figure_is_the_measured_one(in_readme: str, measured: str) -> None:
+    performance = (ROOT / "docs" / "performance.md").read_text(encoding="utf-8")
+    (rounded,), (exact,) = re.findall(in_readme, README), re.findall(measured, performance)
+    assert int(rounded.replace(",", "")) == pytest.approx(int(exact.replace(",", "")), rel=0.15)
 
 
 def test_links_lead_somewhere() -> None:

@@ -1,0 +1,64 @@
+"""Runs the commands that the pages name without output, unless the test of their page does."""
+
+import re
+import shlex
+from pathlib import Path
+
+import pytest
+
+from ionian.cli.main import run
+from tests.docs import test_evidence, test_readme
+from tests.docs.pages import DOCS
+
+TUTORIALS = {"explore-in-the-browser.md", "prove-a-spec.md", "serve.md", "traces.md"}
+"""Their own tests follow these pages from top to bottom."""
+ELSEWHERE = {
+    *test_readme.COMMANDS,
+    *(f"ionian {command}" for command in test_evidence.CHECKED),
+    "ionian check paxos --acceptors 3 --ballots 4 --values 2 --max-time 1 --save runs/paxos",
+    "ionian latency --topology my-regions.toml --nodes 5 --json figures.json --plot figures.svg",
+    "ionian trace merge a.ndjson b.ndjson c.ndjson | ionian trace validate -",
+}
+NAMES_ONLY = {"ionian refine impl", "ionian trace validate"}
+PLACEHOLDER = re.compile(r"\b(?!DIR)[A-Z]{3,}\b|[{*]")
+
+FEWER_RUNS = {"--seeds 1000": "--seeds 2", "--runs 100": "--runs 3"}
+NEEDS = {"history.ndjson": "run raft --history history.ndjson"}
+STATUS = {"ionian check elections --unfair wait_longer": 1}
+QUICK = ("ionian list", "ionian export")
+
+
+def shown():
+    for page in sorted(DOCS.glob("*.md")):
+        if page.name not in TUTORIALS:
+            text = page.read_text(encoding="utf-8")
+            yield from re.findall(r"`(ionian \w+ [^`\n]+)`", text)
+            # In help, a remark follows three spaces.
+            yield from re.findall(r"^ *(ionian \w+ .+?)(?:   .*)?$", text, flags=re.MULTILINE)
+
+
+COMMANDS = sorted({c for c in shown() if not PLACEHOLDER.search(c)} - ELSEWHERE - NAMES_ONLY)
+
+
+def test_commands_are_found_in_prose_blocks_and_help():
+    some = {"ionian list raft", "ionian check raft --on ray", "ionian run raft --runs 100"}
+    assert some <= set(COMMANDS)
+
+
+@pytest.mark.parametrize(
+    "command",
+    [pytest.param(c, marks=() if c.startswith(QUICK) else pytest.mark.long) for c in COMMANDS],
+)
+def test_a_command_works(command, tmp_path, monkeypatch):
+    if "--on ray" in command:
+        pytest.importorskip("ray", reason="needs `pip install -e '.[ray]'`")
+    monkeypatch.chdir(tmp_path)
+    for folder in ("docs", "examples", "spec"):
+        Path(folder).symlink_to(DOCS.parent / folder)
+    expected = STATUS.get(command, 0)
+    for many, few in FEWER_RUNS.items():
+        command = command.replace(many, few)
+    words = shlex.split(command)[1:]
+    if words[1] in NEEDS:
+        assert run(NEEDS[words[1]].split()) == 0
+    assert run(words) == expected
