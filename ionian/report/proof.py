@@ -20,6 +20,7 @@ from model_check.prove.ledger import solver_version
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
 from model_check.prove.proof import Proof, assumptions, scope_of
 from model_check.prove.prover import Discharge
+from model_check.prove.redefined import redefinitions
 from spec.language import Protocol, ir
 
 _MARKS = {"unsat": ("·", "green"), "sat": ("x", "bold red"), "unknown": ("?", "bold yellow"), "not tried": ("-", "dim")}
@@ -62,6 +63,9 @@ def _print_extent(out: Console, proof: Proof) -> None:
         own = [p.name for p in protocol.ir.properties if p.kind in ("invariant", "action_property") and not p.topic]
         refined = [f"refinement of {mapping.target.__name__}" for mapping in protocol.ir.refinements]
         put(out, f"properties: {', '.join([*own, *refined])}", 0)
+    if changed := redefinitions(protocol):
+        names = ", ".join(changed.names)
+        put(out, f"not a proof of {changed.spec.__name__}: this class changes {names}", 0, style="yellow")
     if protocol.ir.switches:
         put(out, f"with and without: {', '.join(name for name, _ in protocol.ir.switches)}", 0)
     if facts := arithmetic_of(protocol):

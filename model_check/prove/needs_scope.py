@@ -54,6 +54,11 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
         calls = (node for node in ir.walk_all((target.init, *target.actions)) if isinstance(node, ir.Call))
         if target.switches or any(is_opaque(call.helper) for call in calls):
             _refuse("the refinement of a protocol with switches or configurations", mapping.place)
+        if any(map(_is_over_subsets, ir.walk_all((target.init, *target.actions)))):
+            _refuse("the refinement of a protocol that chooses among all subsets", mapping.place)
+    for node in nodes:
+        if isinstance(node, ir.Expr) and any(map(_is_over_subsets, ir.children(node))):
+            _refuse("`subsets`", node.place)
     in_rings = {id(number) for step in map(ring_step, nodes) if step for number in step.numbers}
     nodes = [node for node in nodes if id(node) not in in_rings and not is_of_a_sort(node)]
     for node in nodes:
@@ -64,6 +69,10 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
             _refuse(_COUNTING[type(node)], node.place)
         if isinstance(node, ir.Const) and isinstance(node.type, SortType) and node.value:
             _refuse(f"the number {node.value}", node.place)
+
+
+def _is_over_subsets(node: object) -> bool:
+    return isinstance(node, ir.Binder) and isinstance(node.domain, ir.SubsetDomain)
 
 
 def _refuse(found: str, place: ir.Place) -> None:

@@ -134,13 +134,17 @@ class Universe:
 
     def quorum_sort(self, sort: SortType) -> z3.SortRef:
         """The sort of the quorums of an unordered sort. The only assumption is that any two of them intersect."""
-        name = f"Quorum_{sort.name}"
+        name = self._beside_sorts(f"Quorum_{sort.name}")
         if name not in self._sorts:
             self._sorts[name] = z3.DeclareSort(name)
             q, r = (z3.Const(n, self._sorts[name]) for n in "qr")
             x = z3.Const("x", self.sort(sort))
             self.axioms.append(z3.ForAll([q, r], z3.Exists([x], z3.And(self.in_quorum(sort, q, x), self.in_quorum(sort, r, x)))))
         return self._sorts[name]
+
+    def _beside_sorts(self, name: str) -> str:
+        """A name for a sort of the encoding. Z3 would take a sort of the spec with this name for the same one."""
+        return f"{name}!" if any(sort.name == name for sort in self.protocol.sorts) else name
 
     def in_quorum(self, sort: SortType, quorum: z3.ExprRef, element: z3.ExprRef) -> z3.BoolRef:
         """Whether an element belongs to a quorum."""
@@ -156,7 +160,7 @@ class Universe:
             case EnumType(name=name, members=members):
                 return _enumeration(name, members)[0]
             case RecordType(name=name) if is_interned(type_):
-                return z3.DeclareSort(name)
+                return z3.DeclareSort(f"{name}!record" if name.startswith("Quorum_") else self._beside_sorts(name))
             case _:
                 raise AssertionError(type_)
 

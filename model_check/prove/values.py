@@ -251,7 +251,7 @@ class Signature:
         self._declared: dict[str, z3.FuncDeclRef] = {}
 
     def _declare(self, name: str, keys: tuple[z3.SortRef, ...], result: z3.SortRef) -> z3.FuncDeclRef:
-        is_taken = name in (f"{result.name()}_0", f"any_{result.name()}", f"probe_{result.name()}")
+        is_taken = name in (f"{result.name()}_0", f"any_{result.name()}", f"probe_{result.name()}", *(f"le_{key.name()}" for key in keys))
         return self._declared.setdefault(name, z3.Function(f"{name}!" if is_taken else name, *keys, result))
 
     def value(self, name: str, type_: Type, keys: tuple[z3.ExprRef, ...], heights: tuple[int, ...], exists: Presence = _always) -> Value:
