@@ -10,7 +10,8 @@ Each seed gives several runs (`runs.py`), in a cluster of 1 to 7 nodes:
 - for every third seed, runs of large actions such as whole elections, which the spec guides to
   rare states (`schedules.py`).
 - for Raft, runs along behaviours that the explorer has found (`raft/routes/`), and runs in which
-  the members change or the clocks of leases drift.
+  the members change or the clocks of leases drift. In some of these, leaders follow each other
+  quickly (`successions.py`).
 
 In random runs of Raft, old messages of every kind arrive again much later (`echoes.py`).
 

@@ -19,6 +19,7 @@ from conformance.making.outcome import Failure, Outcome
 from conformance.making.quorums import draw_quorums
 from conformance.making.schedules import Guide, Player, Route
 from conformance.making.situations import settle
+from conformance.making.successions import IMPATIENT, Successions
 from impl.host.events import Event
 from impl.simulation.cluster import Cluster as SimulatedCluster
 from impl.simulation.nemesis import draw_faults
@@ -43,8 +44,10 @@ _AFTER_A_ROUTE = 10
 """The number of random actions at the end of a route."""
 _FEATURED = 12
 """The number of runs of a seed with optional features."""
+_SUCCESSIONS = 6
+"""The number of further ones in which leaders follow each other quickly."""
 _MORE_ACTIONS = {"silence": 1, "poll": 2}
-"""Further actions of these runs (`schedules.Player`), and how often each is drawn."""
+"""Further actions of the longer ones (`schedules.Player`), and how often each is drawn."""
 BY_HAND = SCRIPTED
 """Its former name."""
 _GUIDED_SEEDS = range(5, 1 << 62, 3)
@@ -155,6 +158,8 @@ class Runs:
         yield self.chaos(seed, nodes)
         if self.draw_features is not None:
             yield from (self.featured(number, seed, nodes) for number in range(_FEATURED))
+            if nodes > 2:
+                yield from (self.successions(number, seed, nodes) for number in range(_SUCCESSIONS))
         if not self.make_node:  # the simulator runs only Ionian's own implementations
             yield self.simulation(seed, nodes)
         # Brief runs end with one command. To let a cluster recover fully takes longer than the run, so many of these reach more states of the spec.
@@ -251,6 +256,17 @@ class Runs:
             chaos.happened[UNDECIDED] += not cluster.recover(world)
 
         return self._followed(go, cluster.checker, cluster.play, chaos.happened)
+
+    def successions(self, number: int, seed: int, nodes: int) -> Outcome:
+        """A short run with optional features, in which each leader leaves unfinished work."""
+        assert self.draw_features is not None, "the implementation has optional features"
+        random = Random(f"successions {number} of {seed}")
+        settings = self._settings(random, nodes) | IMPATIENT
+        settings |= self.draw_features(random, nodes)
+        if "spares" in settings:  # the first voters must be able to lose their leader
+            settings["spares"] = min(settings["spares"], nodes - 3)
+        cluster = self._start(nodes, random.randrange(1000), **settings)
+        return self._followed(Successions(cluster, random).play, cluster.checker, cluster.play)
 
     def routed(self, number: int, seed: int, nodes: int) -> Outcome:
         """A run that follows one of the routes, and goes on with random actions."""

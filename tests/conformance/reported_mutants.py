@@ -212,3 +212,51 @@ MEMBERS_AND_LEASES = (
         setting("end", lambda lease, _: lease._clock() + lease.duration),
     ),
 )
+
+
+def _restore_without_truncating(restore, configurations, snapshot):
+    if snapshot.members is not None:
+        restore(configurations, snapshot)
+
+
+def _keeps_a_later_configuration(restore, configurations, snapshot):
+    if snapshot.members is None or configurations.index <= snapshot.last_index:
+        restore(configurations, snapshot)
+
+
+def _sees_only_the_length(see, lease, last_index, last_term):
+    if last_index != lease._last[0]:
+        see(lease, last_index, last_term)
+
+
+def _leaves_a_joint_configuration_at_once(proceed, node):
+    members = node.members
+    if members.old_voters and node.log.configurations.index < node.term_start:
+        membership._append(node, replace(members, old_voters=()))
+    else:
+        proceed(node)
+
+
+UNFINISHED_WORK = (
+    Replacement(
+        "a deleted configuration outlives a snapshot from before the first change",
+        "configurations.Configurations.restore",
+        _restore_without_truncating,
+    ),
+    Replacement(
+        "a deleted configuration outlives a snapshot that ends before it",
+        "configurations.Configurations.restore",
+        _keeps_a_later_configuration,
+    ),
+    Replacement(
+        "the wait for old leases overlooks a replaced last entry",
+        "lease.Lease.see",
+        _sees_only_the_length,
+    ),
+    Replacement(
+        "a new leader leaves a joint configuration before it is committed",
+        "membership.proceed",
+        _leaves_a_joint_configuration_at_once,
+    ),
+)
+"""Mistakes in what a deposed leader leaves behind."""

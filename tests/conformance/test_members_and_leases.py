@@ -14,7 +14,7 @@ from conformance.raft import Cluster
 from conformance.raft.scenarios import RUNS
 from proofs import shipped_proof
 from tests.conformance.planting import Replacement, setting
-from tests.conformance.reported_mutants import MEMBERS_AND_LEASES
+from tests.conformance.reported_mutants import MEMBERS_AND_LEASES, UNFINISHED_WORK
 
 REPORTED = (
     "but its log has voters",
@@ -61,12 +61,32 @@ def test_a_sibling_is_found_by_random_runs(mutant):
         assert first_failure() is not None
 
 
+def first_failure_in_successions(seeds):
+    sizes = [(seed, MIX[seed % len(MIX)]) for seed in range(seeds)]
+    found = (RUNS.successions(k, seed, nodes) for seed, nodes in sizes if nodes > 2 for k in range(6))
+    return next((outcome.failure for outcome in found if outcome.failure), None)
+
+
+def test_correct_code_passes_quick_successions():
+    assert first_failure_in_successions(2) is None
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("mutant", UNFINISHED_WORK, ids=lambda m: m.name)
+def test_a_mistake_with_unfinished_work_is_found(mutant):
+    with mutant.in_place():
+        failure = first_failure_in_successions(SEEDS)
+        assert type(failure.error) is RefinementViolation
+    assert failure.play.replay()[0] is None
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "factor"), [("wait", 2), ("duration", 0.5)])
 def test_a_more_careful_lease_passes(name, factor):
     change = setting(name, lambda lease, *_: factor * getattr(lease, name))
     with Replacement(name, "lease.Lease.__init__", change).in_place():
         assert first_failure(1) is None
+        assert first_failure_in_successions(2) is None
 
 
 def test_the_spec_ends_the_lease_of_a_deposed_leader_before_the_next_commit():
