@@ -1,0 +1,101 @@
+"""`python -m benchmarks.in_turns CHECKOUT`: the Raft core and `refine impl` beside another release.
+
+The two releases take turns, so a busy machine slows both alike. All times are processor times.
+"""
+
+from __future__ import annotations
+
+import argparse
+import subprocess
+import sys
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from statistics import median
+
+from benchmarks.page import ROOT, BenchmarkError
+from conformance.campaign import SEEDS
+
+_CORE = """
+import sys
+from benchmarks.cores import RAFT, rate
+for line in sys.stdin:
+    print(rate(RAFT, *map(int, line.split())), flush=True)
+"""
+_PROPOSALS = {"one by one": "500 1 0", "batches of 64": "16000 64 0", "alone": "300 1 1"}
+"""The arguments of `cores.rate` for one turn."""
+_CORE_TURNS = 60
+_REFINEMENT = """
+import contextlib, io, sys, time
+from ionian.cli.main import run
+for line in sys.stdin:
+    began = time.process_time()
+    with contextlib.redirect_stdout(io.StringIO()):
+        assert run(["refine", "impl", "raft", "--seed", line.strip()]) == 0
+    print(time.process_time() - began, flush=True)
+"""
+
+
+class Worker(subprocess.Popen[str]):
+    """A program in a checkout that answers each line with a number."""
+
+    def __init__(self, checkout: Path, program: str) -> None:
+        command = [sys.executable, "-c", program]
+        pipe = subprocess.PIPE
+        super().__init__(command, cwd=checkout, stdin=pipe, stdout=pipe, text=True)
+        self._checkout = checkout
+
+    def ask(self, line: object) -> float:
+        """Take one turn."""
+        assert self.stdout is not None, "it was started with pipes"
+        print(line, file=self.stdin, flush=True)
+        answer = self.stdout.readline()
+        if not answer:
+            raise BenchmarkError(f"the program in {self._checkout} has failed")
+        return float(answer)
+
+
+def core(checkout: Path, quick: bool) -> Iterator[str]:
+    """The median ratio of the rates, for each way to propose entries (`cores.py`)."""
+    turns = range(1 if quick else _CORE_TURNS)
+    with Worker(ROOT, _CORE) as ours, Worker(checkout, _CORE) as theirs:
+        for name, work in _PROPOSALS.items():
+            ratios = [ours.ask(work) / theirs.ask(work) for _ in turns]
+            yield f"the core, {name}: {100 * median(ratios):.0f} % of the other rate"
+
+
+def refinement(checkout: Path, quick: bool) -> Iterator[str]:
+    """The default command, one seed in each turn."""
+    seeds = [3] if quick else range(SEEDS)  # seed 3 has a single node
+    new = old = 0.0
+    with Worker(ROOT, _REFINEMENT) as ours, Worker(checkout, _REFINEMENT) as theirs:
+        for seed in seeds:
+            new += ours.ask(seed)
+            old += theirs.ask(seed)
+    yield f"refine impl raft: {new:.0f} s beside {old:.0f} s, {new / old:.2f} times as long"
+
+
+ROWS = {row.__name__: row for row in (core, refinement)}
+
+
+def main(arguments: Sequence[str] | None = None) -> int:
+    """Measure, and print the ratios. Returns the exit status."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("checkout", type=Path, metavar="CHECKOUT")
+    parser.add_argument("--rows", nargs="+", choices=ROWS, default=list(ROWS))
+    parser.add_argument("--quick", action="store_true", help="only try whether it works")
+    asked = parser.parse_args(arguments)
+    if not (asked.checkout / "benchmarks" / "cores.py").is_file():
+        fix = "try `git worktree add DIR b66f991`"
+        parser.error(f"{asked.checkout} is not a checkout of Ionian; {fix}")
+    try:
+        for name in asked.rows:
+            for line in ROWS[name](asked.checkout, asked.quick):
+                print(line, flush=True)
+    except BenchmarkError as error:
+        print(f"error: {error}", file=sys.stderr)
+        return 2
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
