@@ -36,6 +36,12 @@ def seconds(checkout: Path, trace: Path) -> float:
     return min(map(float, python(checkout, "-c", _TIMED, trace).split()))
 
 
+def ratio(first: tuple[Path, Path], second: tuple[Path, Path]) -> float:
+    """The time of one checkout and trace over that of another. They take turns, to share any load."""
+    turns = [(seconds(*first), seconds(*second)) for _ in range(3)]
+    return min(one for one, _ in turns) / min(other for _, other in turns)
+
+
 def behind_snapshot(trace: Path, first: int) -> Path:
     """The beginning of a trace, one term later and after so many entries."""
 
@@ -60,11 +66,11 @@ def main(other: Path | None = None) -> None:
     with tempfile.TemporaryDirectory() as folder:
         trace = Path(folder, "trace")
         python(other or ROOT, "-m", "ionian", "run", "raft", "--seconds", 3, "--trace", trace)
-        near, far = (seconds(ROOT, behind_snapshot(trace, first)) for first in (10, 10**12))
-        print(f"index 10**12 takes {far / near:.2f} times as long as index 10")
+        near, far = ((ROOT, behind_snapshot(trace, first)) for first in (10, 10**12))
+        print(f"index 10**12 takes {ratio(far, near):.2f} times as long as index 10")
         if other is not None:
             for name, path in (("Ionian's format", trace), ("etcd's format", ETCD)):
-                print(f"{name}: {seconds(other, path) / seconds(ROOT, path):.2f} times as fast")
+                print(f"{name}: {ratio((other, path), (ROOT, path)):.2f} times as fast")
 
 
 if __name__ == "__main__":

@@ -18,6 +18,7 @@ from model_check.behaviour.inputs.log_lines import Fields, Records
 from model_check.traces import short_logs
 from model_check.traces.etcd import logged as etcd_logged
 from model_check.traces.etcd.lines import Event, decode, read_etcd_events
+from model_check.traces.etcd.usual_lines import UsualLines
 from model_check.traces.ionian.given_disks import begins_empty, given_disks
 from model_check.traces.ionian.lines import NO_HEADER, Line
 from model_check.traces.ionian.logged import RECORDS, LoggedTrace
@@ -31,7 +32,7 @@ _NO_TRACE = f"{NO_HEADER}\nNo events were found. Is this a trace of etcd's libra
 
 
 def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
-    real = read_etcd_events(file)
+    real = read_etcd_events(file, UsualLines().event)
     if not real:
         raise BadLine(1, _NO_TRACE)
     from model_check.traces.etcd import checker as etcd  # noqa: PLC0415  # reading a spec takes longer than a short trace

@@ -22,7 +22,7 @@ NO_OBJECT = "the line is not a JSON object; write one complete object in each li
 _BEGINNING = re.compile(r'\{\s*"|(?<==)"')
 """Of an object, or of a quoted value in `key="value"`."""
 _LENIENT = json.JSONDecoder()
-_DEEPEST, _MOST_FAILURES, _MOST_RECENT = 3, 20, 2048
+_MOST_FAILURES, _MOST_RECENT = 20, 2048
 
 
 @dataclass(frozen=True)
@@ -45,11 +45,21 @@ class Records:
         """The records with their line numbers. The file notes what is left out. Raises BadLine."""
         return self.decoded(file, lambda _, record: record)
 
-    def decoded(self, file: InputFile, decode: Callable[[int, Fields], T]) -> Iterator[tuple[int, T]]:
-        """The same, decoded. Many lines of a trace repeat a recent one, and share its result."""
+    def decoded(
+        self,
+        file: InputFile,
+        decode: Callable[[int, Fields], T],
+        quickly: Callable[[int, str], T | None] | None = None,
+    ) -> Iterator[tuple[int, T]]:
+        """The same, decoded. Many lines of a trace repeat a recent one, and share its result.
+
+        `quickly` gets each line first. It leaves the first record to `decode`.
+        """
         recent: dict[str, T] = {}
         for number, text in file:
-            if text in recent:
+            if quickly and (usual := quickly(number, text)) is not None:
+                yield number, usual
+            elif text in recent:
                 yield number, recent[text]
             elif recent and number == file.unended and _ends_within_object(text):
                 file.cut_off = number
@@ -92,7 +102,8 @@ class Records:
                 yield from self._in_value(number, exact, skipped, depth)
         others = " ".join([*rest, text[done:]])
         is_torn = has_record and ('{"' in others or others.count("{") != others.count("}"))
-        is_torn |= '":' in others and others.count("}") > others.count("{")
+        is_an_end = '":' in others or (depth == 0 and '"' in text and text.endswith("}"))
+        is_torn |= is_an_end and others.count("}") > others.count("{")
         if is_torn or self.remains.search(others) or (depth == 0 and others.startswith('{"')):
             raise ValueError(text)
 
@@ -101,7 +112,10 @@ class Records:
             yield from self._in_text(number, value, skipped, depth + 1)
         elif isinstance(value, dict) and self.is_record(value):
             yield value
-        elif isinstance(value, dict) and depth < _DEEPEST:
+        elif isinstance(value, list):
+            for inner in value:
+                yield from self._in_value(number, inner, skipped, depth + 1)
+        elif isinstance(value, dict):
             for name, inner in value.items():
                 for record in self._in_value(number, inner, skipped, depth + 1):
                     skipped.update(dict.fromkeys(other for other in value if other != name))

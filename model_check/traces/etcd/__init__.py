@@ -20,6 +20,7 @@ the next line needs them.
 | module | what it does |
 |---|---|
 | `lines.py` | decodes lines, or names the field that is wrong |
+| `logged.py`, `usual_lines.py` | finds the lines in a log; reads the usual ones quickly |
 | `cluster.py` | reads ahead: the nodes, their names in trace and spec, what their later lines show |
 | `initial_state.py` | the state with which each node begins |
 | `state.py` | the spec's run, what each node is in the middle of, the comparison with a line |

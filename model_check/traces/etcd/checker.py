@@ -42,7 +42,7 @@ WayKey = tuple[Any, ...]
 _NONE: Choices = frozenset()
 
 
-@dataclass
+@dataclass(slots=True)
 class _Choice:
     """A line with several explanations.
 
@@ -139,8 +139,8 @@ class TraceChecker:
         # The choices on which nodes, messages and configurations depend.
         self._past: dict[Node, Choices] = dict.fromkeys(self.replay.phases, _NONE)
         self._origin: dict[WireMessage | ConfigAt, Choices] = {}
-        # Combinations of explanations that have failed: (latest line, its explanation) -> the others {line: explanation}, and the failures.
-        self._failed: dict[tuple[int, WayKey], list[tuple[dict[int, WayKey], Outcome]]] = {}
+        # Combinations of explanations that have failed: latest line -> its explanation -> the others {line: explanation}, and the failures.
+        self._failed: defaultdict[int, dict[WayKey, list[tuple[dict[int, WayKey], Outcome]]]] = defaultdict(dict)
         # For each set of failures, the choices that the heuristic takes to be irrelevant.
         self._irrelevant: defaultdict[Outcome, set[int]] = defaultdict(set)
 
@@ -187,7 +187,7 @@ class TraceChecker:
         refusal: TraceMismatch | None = None
         applied = replay.run.peek("applied", replay.cluster.nodes[event.node])
         for way in choice.ways:
-            known = self._known_failure(choice.position, way.args)
+            known = self._known_failure(choice.position, way.args) if choice.position in self._failed else None
             if known is not None:
                 choice.blamed |= known[0]
                 choice.led.add(known[1])
@@ -227,7 +227,7 @@ class TraceChecker:
         *others, latest = blamed
         latest.led.add(outcome)
         self.retries += 1
-        self._failed.setdefault((latest.position, latest.taken), []).append(({c.position: c.taken for c in others}, outcome))
+        self._failed[latest.position].setdefault(latest.taken, []).append(({c.position: c.taken for c in others}, outcome))
         latest.blamed |= frozenset(c.position for c in others)
         del self._choices[self._choices.index(latest) + 1 :]
         self.replay.run.back(latest.mark)
@@ -237,7 +237,7 @@ class TraceChecker:
 
     def _known_failure(self, position: int, way: WayKey) -> tuple[Choices, Outcome] | None:
         """The earlier choices with which this explanation is known to fail, and the failures; None if it is not known to fail."""
-        found = self._failed.get((position, way))
+        found = self._failed[position].get(way)
         if found is None:
             return None
         taken = {c.position: c.taken for c in self._choices}
@@ -271,14 +271,17 @@ class TraceChecker:
             past |= {choice.position}
         if m is not None and event.name.startswith("Receive"):
             # If no line shows the sending of a snapshot, the snapshot depends on everything that its sender depends on.
-            past |= self._origin.get(m, self._past[self.replay.cluster.nodes[m.source]])
+            origin = self._origin.get(m, self._past[self.replay.cluster.nodes[m.source]])
+            past = past if origin <= past else past | origin
         if event.name == "InitState" and not choice.phases:
             past |= self._of_configs(Index(0))
         elif self.replay.run.peek("applied", n) != applied:
             past |= self._of_configs(min(self.replay.run.peek("applied", n), applied + 1))
             self._origin.update((member, past) for name, _, member in self.replay.run.added(choice.mark) if name == "configs")
         if m is not None and event.name.startswith("Send"):
-            self._origin[m] = self._origin.get(m, _NONE) | past
+            origin = self._origin.setdefault(m, past)
+            if origin is not past:
+                self._origin[m] = origin | past
         self._past[n] = past
 
     def _invalid_line(self, event: Event, mismatch: TraceMismatch) -> InvalidLine:

@@ -11,7 +11,7 @@ from itertools import takewhile
 from typing import Any
 
 from model_check.behaviour.run import Run
-from model_check.traces.etcd.lines import ACTIONS, MOST_NODES, NOBODY, Event, WireMessage
+from model_check.traces.etcd.lines import ACTIONS, MOST_NODES, NOBODY, Event, WireMessage, named_nodes
 from spec.etcd_raft.protocol import EtcdRaft
 from spec.etcd_raft.records import Change, Config, Kind, Message, Node, Write
 from spec.language import Scope, Set
@@ -39,7 +39,7 @@ class TracedCluster:
         for position, event in enumerate(events):
             self._positions.setdefault(event.node, []).append(position)
         self.peers = self._founding_peers()
-        numbers = sorted(set(self.peers).union(*(event.nodes for event in events)))
+        numbers = sorted(named_nodes(events).union(self.peers))
         self.nodes = {number: Node(i) for i, number in enumerate(numbers)}
         self.ids = {node: number for number, node in self.nodes.items()}
         self.protocol = EtcdRaft(Scope(node=max(len(numbers), 1), term=_UNBOUNDED, index=_UNBOUNDED, slot=_UNBOUNDED))
@@ -245,6 +245,6 @@ class TracedCluster:
         if not ends or any(event.name not in ("InitState", "BecomeFollower", "ApplyConfChange") for event in self.events):
             return []
         found = [*found, *sorted({event.node for event in ends}.difference(found))]
-        named = set().union(*(event.nodes for event in self.events))
+        named = named_nodes(self.events)
         others = min(max(event.log for event in ends) - len(found), MOST_NODES - len(named))
         return [*found, *range(max(named) + 1, max(named) + 1 + others)]

@@ -5,9 +5,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from itertools import accumulate
 from typing import Any
 
 from model_check.behaviour.input_lines import BadLine, quoted
@@ -94,18 +95,27 @@ class Event:
         return {self.node, self.vote, *self.conf[0], *self.conf[1], *self.new_conf, *(number for _, number in self.changes), *ends} - {NOBODY}
 
 
-def read_etcd_events(lines: Iterable[tuple[int, str]]) -> list[Event]:
-    """Decode numbered lines. Raises BadLine if a line is malformed."""
+def read_etcd_events(lines: Iterable[tuple[int, str]], quickly: Callable[[int, str], Event | None] | None = None) -> list[Event]:
+    """Decode numbered lines. Raises BadLine if a line is malformed. `quickly` is the shortcut of `usual_lines.py`."""
     events: list[Event] = []
-    nodes: set[int] = set()
     file = as_file(lines)
-    for line, found in RECORDS.of_file(file):
-        event, _ = decode(line, found, file.skipped_fields)
-        events.append(event)
-        nodes |= event.nodes
-        if len(nodes) > MOST_NODES:
-            raise BadLine(line, "event", f"names one node too many: a trace can have at most {MOST_NODES} nodes")
+    for line, event in RECORDS.decoded(file, lambda line, found: decode(line, found, file.skipped_fields)[0], quickly):
+        events.append(event if event.line == line else replace(event, line=line))
+    if len(named_nodes(events)) > MOST_NODES:
+        so_far = accumulate((event.nodes for event in events), set.union)
+        line = next(event.line for event, nodes in zip(events, so_far, strict=True) if len(nodes) > MOST_NODES)
+        raise BadLine(line, "event", f"names one node too many: a trace can have at most {MOST_NODES} nodes")
     return events
+
+
+def named_nodes(events: Sequence[Event]) -> set[int]:
+    """All nodes that some lines name."""
+    messages = [event.message for event in events if event.message]
+    nodes = {event.node for event in events} | {event.vote for event in events}
+    nodes |= {m.source for m in messages} | {m.target for m in messages}
+    for incoming, outgoing in {event.conf for event in events}:
+        nodes.update(incoming, outgoing)
+    return nodes.union(*(event.nodes for event in events if event.new_conf or event.changes)) - {NOBODY}
 
 
 def decode(line: int, found: dict[str, Any], skipped: dict[str, None]) -> tuple[Event, dict[str, Any]]:

@@ -168,11 +168,12 @@ def _arrives(replay: Replay, n: Node, m: Message) -> bool:
 
 def _report_before_recount(replay: Replay, event: Event, n: Node) -> None:
     """Take an untraced report if a leader looks for committed entries after an acknowledgement with no news."""
-    message, following = event.wire, replay.following()
+    message = event.wire
     p = replay.cluster.nodes[message.source]
-    if message.type != "MsgAppResp" or message.reject or p == n or following is None or following.name != "Commit":
+    if message.type != "MsgAppResp" or message.reject or p == n or replay.run.peek("match_index", n, p) != message.index:
         return
-    if replay.run.peek("match_index", n, p) != message.index:
+    following = replay.following()
+    if following is None or following.name != "Commit":
         return
     if replay.run.peek("progress", n, p) == Progress.REPLICATE:
         replay.take("report_unreachable", n, p)

@@ -25,12 +25,12 @@ def ways_to_start(replay: Replay, event: Event, n: Node) -> list[Way]:
     with replay.trial():
         pass_over_up_to(replay, n, event.commit)
         found = restarts(replay.cluster, replay.run, replay.position, n)
-    fitting: dict[State, Restart] = {}
-    for restart in found:
-        if restart.shown == 3:
-            with replay.trial():
-                _come_back(replay, event, n, restart)
-                fitting.setdefault(replay.run.state, restart)
+    likely = [restart for restart in found if restart.shown == 3]
+    fitting: dict[State | None, Restart] = {}
+    for restart in likely:
+        with replay.trial():
+            _come_back(replay, event, n, restart)
+            fitting.setdefault(replay.run.state if len(likely) > 1 else None, restart)
     return [partial(_restart, replay, event, n, restart) for restart in fitting.values() or found]
 
 
