@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, Final
 
 from model_check.behaviour.input_lines import BadLine, InputError, at_its_place
-from model_check.behaviour.inputs.detection import Format, detect, field_pattern
+from model_check.behaviour.inputs.detection import Format, detect, field_pattern, names_pattern
 from model_check.behaviour.inputs.file import InputFile, as_file, readable
 from model_check.behaviour.inputs.log_lines import Fields, Records
 from model_check.behaviour.inputs.spelling import NOTE, as_flag, as_integer, as_word, known_fields
@@ -80,13 +80,15 @@ def _is_record(found: Fields) -> bool:
     return "fault" in names or "invoked" in names or len(names & _REQUIRED) > 2
 
 
-_PIECES = field_pattern("client|operation|arguments|invoked|returned|outcome|result") + r'|^\{$|\{"\w*"?$'
+_PIECES = field_pattern("client|operation|arguments|invoked|returned|outcome|result") + r'|^\{$|\{"\w*"?$|'
+_PIECES += names_pattern("operation", "invoked", "outcome")
 _RECORDS = Records(_is_record, re.compile(_PIECES, re.IGNORECASE), _OF_OPERATIONS - {NOTE}, exact_number)
 
 
 def _ionian(lines: Lines) -> Iterator[Operation | Fault]:
     """One JSON object for each operation or fault, in any order."""
     file = as_file(lines)
+    with_key = may_hide_key = 0
     for line, found in _RECORDS.of_file(file):
         names = set(map(str.lower, found))
         is_fault = "fault" in names and names.isdisjoint(("operation", "invoked"))
@@ -100,6 +102,10 @@ def _ionian(lines: Lines) -> Iterator[Operation | Fault]:
         if len(data) < len(found) and "result" not in data and (operation.function, operation.outcome) == ("read", "ok"):
             # One of the other fields may be meant.
             raise BadLine(line, "missing field result; write what the read returned, or null")
+        with_key = with_key or (line if operation.key is not None else 0)
+        may_hide_key = may_hide_key or (line if len(data) < len(found) and "key" not in data else 0)
+        if with_key and may_hide_key:
+            raise BadLine(may_hide_key, f"missing field key, which line {with_key} has; write the key, or null")
         yield operation
 
 

@@ -14,6 +14,7 @@ from model_check.histories.edn import CLOSING, Edn, EdnError, Keyword, Reader, U
 NEMESIS = "nemesis"
 
 _NAME = re.compile(r"[\w.*+!?<>=/-]{1,60}", re.ASCII)
+_COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 _TYPE = ":(?:invoke|ok|fail|info)"
 _LOGGER = r"jepsen\.(?:util|print)\b:?\s+(?:-\s+)?"
 _LOGGED = re.compile(
@@ -50,7 +51,7 @@ def logged_events(file: InputFile) -> Iterator[Event]:
     has_any = False
     for line, text in file:
         try:
-            event = _logged_event(line, text)
+            event = _logged_event(line, _COLOUR.sub("", text))
         except BadLine:
             if not has_any or line != file.unended:
                 raise

@@ -40,6 +40,11 @@ def field_pattern(names: str, values: str = "") -> str:
     return rf"""["'](?:{names}){quote}\s*:{value}"""
 
 
+def names_pattern(*names: str) -> str:
+    """A pattern for a text with all these fields, in any quotes or none. Each name is a pattern."""
+    return "^" + "".join(rf"(?=.*\b(?:{name})(?:&quot;|[^\w\s]){{0,4}}:)" for name in names)
+
+
 _SIGNS = {
     Format.TRACE: f"{field_pattern('format', 'ionian')}|^(?=.*{field_pattern('event')}).*{field_pattern('voted_for')}",
     Format.ETCD: field_pattern("tag", "trace"),

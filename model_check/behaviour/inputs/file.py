@@ -26,6 +26,14 @@ LONGEST_DOCUMENT = 1 << 28
 """The same for a file that is read as a whole."""
 STANDARD_INPUT = Path("-")
 _FIELDS_SHOWN = 8
+_OTHER_ARCHIVES = {
+    "xz": rb"\xfd7zXZ",
+    "zstd": rb"\x28\xb5\x2f\xfd",
+    "bzip2": rb"BZh\d1AY&SY",
+    "zip": rb"PK\x03\x04",
+    "tar": rb".{257}ustar[ \x00]",
+    "gzip twice": rb"\x1f\x8b",
+}
 _NO_TEXT = re.compile("[\udc80-\udcff]")
 
 
@@ -158,6 +166,7 @@ class InputFile:
             archive = _Decompressed(gzip.GzipFile(fileobj=file)) if is_compressed else None
             data = io.BufferedReader(archive) if archive else file
             head = data.peek(io.DEFAULT_BUFFER_SIZE)
+            _refuse_other_archives(self.path, head)
             encoding = json.detect_encoding(head)
             errors = "surrogateescape" if encoding.startswith("utf-8") else "replace"
             # Lines are counted as `sed` counts them, unless only carriage returns end them.
@@ -165,6 +174,12 @@ class InputFile:
             with io.TextIOWrapper(data, encoding, errors, newline) as text:
                 yield text
             self.breaks_off |= archive is not None and archive.breaks_off
+
+
+def _refuse_other_archives(path: Path, head: bytes) -> None:
+    for name, beginning in _OTHER_ARCHIVES.items():
+        if re.match(beginning, head, re.DOTALL):
+            raise InputError(f"{path} is packed with {name}; unpack it first")
 
 
 class _GivenLines(InputFile):
@@ -197,6 +212,8 @@ def readable(path: Path) -> Iterator[InputFile]:
     if path != STANDARD_INPUT and not path.is_fifo():
         yield InputFile(path)
         return
+    if path == STANDARD_INPUT and sys.stdin is None:
+        raise InputError("standard input is closed; name a file")
     with tempfile.TemporaryDirectory() as folder:
         copy = Path(folder, "input")
         opened = nullcontext(sys.stdin.buffer) if path == STANDARD_INPUT else path.open("rb")

@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 from model_check.behaviour.input_lines import BadLine
-from model_check.behaviour.inputs.detection import field_pattern
+from model_check.behaviour.inputs.detection import field_pattern, names_pattern
 from model_check.behaviour.inputs.log_lines import Fields, Records
 from model_check.behaviour.inputs.spelling import as_flag, as_integer, as_word, known_fields
 
@@ -26,11 +26,11 @@ _NODES = frozenset(("nid", "vote", "from", "to", "conf", "newconf"))
 def _is_record(found: Fields) -> bool:
     if found.get("tag") == "trace":
         return True
-    inner = [{*map(str.lower, value)} for value in found.values() if isinstance(value, dict)]
+    inner = [{*map(str.lower, value)} for value in (found, *found.values()) if isinstance(value, dict)]
     return any({"nid", "state", "conf"} <= names for names in inner)
 
 
-_PIECES = f"{field_pattern('tag', 'trace')}|{field_pattern('nid|conf|rejectHint|newconf')}"
+_PIECES = f"{field_pattern('tag', 'trace')}|{field_pattern('nid|conf|rejectHint|newconf')}|{names_pattern('nid', 'state', 'conf')}"
 RECORDS = Records(_is_record, re.compile(_PIECES, re.IGNORECASE), frozenset())
 
 

@@ -9,7 +9,7 @@ from operator import itemgetter
 from typing import Any
 
 from model_check.behaviour.input_lines import BadLine
-from model_check.behaviour.inputs.detection import field_pattern
+from model_check.behaviour.inputs.detection import field_pattern, names_pattern
 from model_check.behaviour.inputs.file import InputFile
 from model_check.behaviour.inputs.log_lines import Fields, Records
 from model_check.behaviour.inputs.spelling import as_flag, as_integer, as_word, known_fields, near_miss
@@ -45,6 +45,8 @@ def _is_record(found: Fields) -> bool:
 _PIECES = (
     field_pattern("event|node|voted_for|vote_granted|leader_commit|(last|prev|commit|match|snapshot)_\\w{0,9}(index|term)"),
     field_pattern("format", lines.NAME),
+    names_pattern("event", "node", "voted_for"),
+    names_pattern("event", "node", "kind", "from", "term"),
     r'^\{$|\{"\w*"?$|\bevent=(start|receive|step|send)\b.*\b(voted_for|kind)\b',
 )
 RECORDS = Records(_is_record, re.compile("|".join(_PIECES), re.IGNORECASE), _OF_EVENTS - {"message", lines.NOTE})

@@ -1,7 +1,10 @@
 """Every form of a file gives the result of its plain form. A damaged event is never skipped."""
 
+import bz2
+import gzip
 import io
 import json
+import lzma
 import re
 import sys
 
@@ -103,6 +106,61 @@ def test_a_near_miss_is_an_error(name, right, wrong, said, tmp_path):
     *lines, last = LINES[name]
     with pytest.raises(InputError, match=f"input:{len(lines) + 1}: .*{said}"):
         result_of(name, joined([*lines, last.replace(right, wrong)]), tmp_path)
+
+
+GARBLED = {
+    "no quotes": lambda line: line.replace('"', ""),
+    "quotes of HTML": lambda line: line.replace('"', "&quot;"),
+    "curly quotes": lambda line: line.replace('"', "”"),
+    "a cell of CSV": lambda line: '"' + line.replace('"', '""') + '"',
+    "its last field": lambda line: '"x"}',
+    "twice in a list": lambda line: f'{{"batch": [{line}, {line}]}}',
+}
+
+
+@pytest.mark.parametrize("name", OBJECTS)
+@pytest.mark.parametrize("garbled", GARBLED)
+def test_a_garbled_event_is_not_other_output(name, garbled, tmp_path):
+    *lines, last = LINES[name]
+    with pytest.raises(InputError, match=f"input:{len(lines) + 1}: "):
+        result_of(name, joined([*lines, GARBLED[garbled](last)]), tmp_path)
+
+
+@pytest.mark.parametrize("name", OBJECTS)
+@pytest.mark.parametrize("around", ['{"batch": [@]}', '{"a": ' * 6 + "@" + "}" * 6])
+def test_an_event_counts_at_any_depth(name, around, plain, tmp_path):
+    *lines, last = LINES[name]
+    assert result_of(name, joined([*lines, around.replace("@", last)]), tmp_path) == plain[name]
+
+
+def test_an_event_of_etcd_needs_its_tag(tmp_path):
+    with pytest.raises(InputError, match='must have "tag"'):
+        result_of("etcd", joined([*LINES["etcd"], json.dumps(OBJECTS["etcd"][-1]["event"])]), tmp_path)
+
+
+def test_a_key_under_another_name_hides_no_stale_read(tmp_path):
+    write, cas, read = OBJECTS["history"]
+    lines = [write | {"key": "x"}, cas | {"key": "x"}, read | {"result": None, "register": "x"}]
+    with pytest.raises(InputError, match="input:3: missing field key, which line 1 has"):
+        result_of("history", joined(map(json.dumps, lines)), tmp_path)
+
+
+def test_a_coloured_log_of_jepsen(plain, tmp_path):
+    assert result_of("log", joined(f"\x1b[32m{line}\x1b[0m" for line in LINES["log"]), tmp_path) == plain["log"]
+
+
+@pytest.mark.parametrize(
+    ("name", "pack"), [("xz", lzma.compress), ("bzip2", bz2.compress), ("gzip twice", lambda data: gzip.compress(gzip.compress(data)))]
+)
+def test_another_archive_is_named(name, pack, tmp_path):
+    with pytest.raises(InputError, match=f"packed with {name}; unpack it"):
+        result_of("trace", pack(joined(LINES["trace"]).encode()), tmp_path)
+
+
+def test_a_closed_standard_input(monkeypatch, capsys):
+    monkeypatch.setattr(sys, "stdin", None)
+    assert run(["trace", "validate", "-"]) == 2
+    assert "standard input is closed" in capsys.readouterr().err
 
 
 def test_a_header_may_come_again_but_not_change(plain, tmp_path):
