@@ -63,6 +63,8 @@ def not_checked(names: tuple[str, ...]) -> str:
 
 def _objection(result: BmcResult | InductionResult) -> str:
     """Why the gate refuses a green verdict, and what to do."""
+    if result.cross_check is not None and result.cross_check.hidden:
+        return result.cross_check.hidden
     grounds = result.grounds()
     if grounds is not None and grounds.checked:
         return f"{result.objection}; raise --slots, add an invariant that limits the set, or use `ionian prove`"

@@ -27,7 +27,7 @@ one row for each step, one column for each node.
 Also in this folder:
 
 - `specs.py`, `spec_modules.py`: find the protocol that a command names, and import its file.
-- `scope_limits.py`: refuses a scope that no search can begin.
+- `scope_limits.py`, `nesting.py`: refuse a scope that no search can begin, and a spec that is nested too deeply.
 - `known_kinds.py`: translations refuse kinds of IR nodes that they do not know.
 - `evaluation.py`, `trace.py`: steps and behaviours under CPython.
 - `run.py`, `run_values.py`, `lookups.py`: a behaviour whose steps are given.

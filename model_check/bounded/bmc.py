@@ -15,6 +15,7 @@ from typing import Any
 from model_check.behaviour.evaluation import guarded, successors
 from model_check.behaviour.explain import Explanation
 from model_check.behaviour.gate import Grounds
+from model_check.behaviour.nesting import blaming_nesting
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import Bounds, EngineError, EngineResult, confirm, resolve_names, words_of_start
 from model_check.bounded.circuit import Answer, Literal, Solver
@@ -52,7 +53,7 @@ class BmcResult(EngineResult):
         """What Z3 and CPython checked."""
         if self.cross_check is None:
             return None
-        return Grounds(judged=self.cross_check.states, unit="state", checked=self.properties)
+        return Grounds(judged=self.cross_check.states, unit="state", checked=self.properties, unjudged=bool(self.cross_check.hidden))
 
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
@@ -81,10 +82,11 @@ def bmc(
     refresh(protocol)
     if depth < 0 or (timeout is not None and timeout <= 0):
         raise IonianError(f"depth must be at least 0, and timeout more than 0 seconds; got depth={depth}, timeout={timeout}")
-    search = _Search(protocol, depth, resolve_names(protocol, "constraint", constraints), _chosen(protocol, properties), start, timeout)
-    if properties is None:
-        search.found.not_checked += temporal_names(protocol.ir)
-    return search.run(progress)
+    with blaming_nesting(protocol.ir):
+        search = _Search(protocol, depth, resolve_names(protocol, "constraint", constraints), _chosen(protocol, properties), start, timeout)
+        if properties is None:
+            search.found.not_checked += temporal_names(protocol.ir)
+        return search.run(progress)
 
 
 def temporal_names(protocol: ir.ProtocolIR) -> tuple[str, ...]:
@@ -141,7 +143,7 @@ class _Search:
     def _cross_check(self) -> None:
         """Let CPython search within the same scope and bounds."""
         found = self.found
-        claim = Claim(found.properties, found.bounds.constraints, found.max_depth, self.start)
+        claim = Claim(found.properties, found.bounds.constraints, found.max_depth, self.start, of_one_scope=True)
         found.cross_check = cross_check([self.protocol], claim)
         if refutation := found.cross_check.refutation:
             found.trace, found.explanation = refutation.trace, refutation.explanation

@@ -15,6 +15,7 @@ from typing import Any
 
 from model_check.behaviour.evaluation import TYPE_INVARIANT
 from model_check.behaviour.gate import Grounds
+from model_check.behaviour.nesting import blaming_nesting
 from model_check.behaviour.trace import Origin
 from model_check.behaviour.verdict import EngineResult, Verdict, resolve_names
 from model_check.behaviour.wording import counted
@@ -64,7 +65,8 @@ class InductionResult(EngineResult):
             return None
         limits = [f"{name} has at most {counted(self.slots, 'member')}" for name in self.bounded if not self.within_slots]
         checked = tuple(name for name in self.goals if name != DEFINED)
-        return Grounds(judged=len(self.goals), unit="goal", checked=checked, assumed=(*self.untested, *limits))
+        is_hidden = self.cross_check is not None and bool(self.cross_check.hidden)
+        return Grounds(judged=len(self.goals), unit="goal", checked=checked, assumed=(*self.untested, *limits), unjudged=is_hidden)
 
     @property
     def verdict(self) -> Verdict:
@@ -109,9 +111,10 @@ def induct(
     if wanted is not None and set(wanted) <= {TYPE_INVARIANT}:
         raise IonianError(f"`{TYPE_INVARIANT}` needs no induction: Z3 uses only values of the declared types; name another property")
     deadline = None if timeout is None else time.monotonic() + timeout
-    attempt = _Attempt(protocol, k, wanted, slots, deadline, max_memory)
-    with ending_in_order(attempt.result):
-        attempt.run(progress)
+    with blaming_nesting(protocol.ir):
+        attempt = _Attempt(protocol, k, wanted, slots, deadline, max_memory)
+        with ending_in_order(attempt.result):
+            attempt.run(progress)
     attempt.result.seconds = time.monotonic() - attempt.began
     return attempt.result
 
@@ -168,7 +171,7 @@ class _Attempt:
     def _confirm(self, names: tuple[str, ...]) -> None:
         """All goals are inductive. Let CPython search the scope, and show that the slots suffice."""
         result = self.result
-        result.cross_check = cross_check([self.protocol], Claim(names))
+        result.cross_check = cross_check([self.protocol], Claim(names, of_one_scope=True))
         if refutation := result.cross_check.refutation:
             trace, steps = refutation.trace, len(refutation.trace.steps)
             self._violated(BmcResult(origin=result.origin, trace=trace, explanation=refutation.explanation, max_depth=steps, depth=steps))

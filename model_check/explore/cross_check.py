@@ -17,8 +17,13 @@ from model_check.behaviour.evaluation import guarded, outcome
 from model_check.behaviour.explain import Explanation
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import as_json, confirm
+from model_check.explore.audit.lost_steps import hidden_by_scope
+from model_check.explore.audit.reference import Reference
+from model_check.explore.audit.sample import Budget
+from model_check.explore.contract import Options
 from model_check.explore.interpreter import Checks, RefinementMapping
 from spec.language import Protocol, Scope, ScopeError, State, Step, ir
+from spec.language.errors import LeavesScope
 
 EFFORT = 40_000
 """The work of one cross-check. A tried step counts 1, and an evaluated property `_PROPERTY`."""
@@ -42,6 +47,8 @@ class Claim:
     constraints: tuple[str, ...] = ()
     max_depth: int | None = None
     start: Trace | None = None
+    of_one_scope: bool = False
+    """Whether the solver has left out the steps that leave the scope. A proof has not."""
 
 
 @dataclass(frozen=True)
@@ -66,11 +73,15 @@ class Refutation:
 
 @dataclass(frozen=True)
 class CrossCheck:
-    """What CPython searched, and the violation that it found, if any."""
+    """What CPython searched, and the violation that it found, if any.
+
+    `hidden` words a violation that only the edge of the scope prevents.
+    """
 
     searched: tuple[Searched, ...] = ()
     seed: int = 0
     refutation: Refutation | None = None
+    hidden: str = ""
 
     @property
     def states(self) -> int:
@@ -102,6 +113,8 @@ def cross_check(
         searched.append(search.run())
         if search.refutation is not None:
             return CrossCheck(tuple(searched), seed, search.refutation)
+        if claim.of_one_scope and (hidden := search.hidden()):
+            return CrossCheck(tuple(searched), seed, hidden=hidden)
         effort -= min(share, search.spent)
     return CrossCheck(tuple(searched), seed)
 
@@ -148,6 +161,8 @@ class _Search:
         self.dice = random.Random(seed)
         self.seen: set[State] = set()
         self.images: set[State] = set()
+        self.at_edge: dict[State, int] = {}
+        """The states with a step that leaves the scope, each with its depth."""
         self.taken = Counter[str]()
         self.spent = self.depth = 0
         self.sampled = False
@@ -165,6 +180,15 @@ class _Search:
             walks += 1
         sizes = dict(self.protocol.scope.sizes)
         return Searched(sizes, len(self.seen), self.depth, walks, complete)
+
+    def hidden(self) -> str:
+        """A violation behind a step that leaves the scope only while it calculates, in words."""
+        if not self.at_edge:
+            return ""
+        names, constraints = tuple(self.claim.names), self.claim.constraints
+        options = Options(properties=names, constraints=constraints, max_depth=self.claim.max_depth)
+        reference = Reference(self.protocol, options, Budget(0, share=0.5))
+        return hidden_by_scope(reference, self.at_edge, self.at_edge)
 
     def _within(self, effort: int) -> bool:
         return self.refutation is None and self.spent < effort
@@ -216,6 +240,8 @@ class _Search:
                 after = outcome(self.protocol, visit.state, step)
                 if isinstance(after, State):
                     yield _Visit(after, visit.depth + 1, visit, step)
+                elif isinstance(after, LeavesScope):
+                    self.at_edge.setdefault(visit.state, visit.depth)
 
     def _choices(self, action: ir.Action, state: State) -> list[Step]:
         """The steps of an action, enabled or not. A sample, if a large scope has too many."""

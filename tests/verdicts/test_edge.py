@@ -72,3 +72,10 @@ def test_a_run_without_a_verdict_is_shown(engine, ionian):
     status, text = ionian(f"check deaf_receiver.py --engine {engine}")
     assert status == 3
     assert text.index("transmit") < text.index("INCONCLUSIVE every_value_arrives fails in the run")
+
+
+def test_a_deadlock_behind_a_sum_asks_for_a_larger_scope(engine, ionian, changed):
+    path = changed("guard_after_sum.py", {"tries + 1 <= 2": "tries + 2 <= 3"})
+    status, text = ionian(f"check {path} --engine {engine}")
+    assert (status, "a deadlock follows after retry()" in text) == (3, True)
+    assert ionian(f"check {path} --counts 5")[0] == 1

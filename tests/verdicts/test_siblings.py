@@ -88,3 +88,11 @@ def test_a_leader_has_the_older_entries_committed_in_its_term(order, committed, 
     header = {"format": "ionian", "version": 1, "nodes": [*own]}
     lines = [header, *(follower | {"node": name} | own[name] for name in order)]
     assert ionian(f"trace validate {write_lines(lines, tmp_path / 'trace.ndjson')}")[0] == status
+
+
+@pytest.mark.parametrize(("command", "status"), [("bmc --depth 1", 0), ("bmc --depth 2", 3), ("induct", 3)])
+def test_a_solver_does_not_pass_a_violation_behind_a_sum(command, status, ionian, changed):
+    edits = {"tries + 1 <= 2": "tries + 2 <= 3", "action, ": "action, invariant, "}
+    few = "\n    @invariant\n    def few(self) -> bool:\n        return self.tries < 2\n"
+    found, text = ionian(f"{command} {changed('guard_after_sum.py', edits, few)}")
+    assert (found, "few fails after retry()" in text) == (status, status == 3)

@@ -1,0 +1,37 @@
+"""Words the error for a spec that is nested more deeply than a translation can follow."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from spec.language import ir
+
+_SURELY_FITS = 60
+"""If the stack ends at a spec that is no deeper, that is a bug of Ionian."""
+
+
+@contextmanager
+def blaming_nesting(protocol: ir.ProtocolIR) -> Iterator[None]:
+    """If Python's stack ends, raise SpecError at the most deeply nested action or property."""
+    try:
+        yield
+    except RecursionError:
+        parts = (protocol.init, *protocol.actions, *protocol.properties)
+        deepest = max(parts, key=_depth)
+        if _depth(deepest) <= _SURELY_FITS:
+            raise
+        raise deepest.place.error(
+            f"`{deepest.name}` and its helpers are nested {_depth(deepest)} deep, too deep for "
+            "this command; shorten the longest chain of `elif`, or use `ionian check`"
+        ) from None
+
+
+def _depth(node: object) -> int:
+    depth, level = 0, [node]
+    while level:
+        below = [part for each in level for part in ir.children(each)]
+        below += [each.helper.body for each in level if isinstance(each, ir.Call)]
+        below += [s for each in level if isinstance(each, ir.Perform) for s in each.procedure.body]
+        depth, level = depth + 1, [*{id(part): part for part in below}.values()]
+    return depth
