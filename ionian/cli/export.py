@@ -10,6 +10,7 @@ from ionian.cli.common import SpecCommand, UsualCommand
 from model_check import tla
 from model_check.behaviour.evaluation import abstraction
 from model_check.behaviour.files import check_writable, write_file
+from model_check.behaviour.nesting import blaming_nesting
 from model_check.behaviour.specs import find_protocol
 from model_check.explore.refine import mapping_to
 from spec.language import IonianError, Protocol
@@ -31,7 +32,8 @@ def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, outpu
     """
     mapping = None if refines is None else mapping_to(type(protocol), find_protocol(refines))
     name = protocol.ir.name
-    module, configuration = tla.export(protocol, symmetry, mapping)
+    with blaming_nesting(protocol.ir):
+        module, configuration = tla.export(protocol, symmetry, mapping)
     texts = {f"{name}.tla": module, f"{name}.cfg": configuration}
     if mapping is not None:
         abstract, _ = abstraction(protocol, mapping.name)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
@@ -109,8 +110,18 @@ class Lanes:
         activate(self.protocol.context)
         if self.method:
             frame = self.protocol.frame(state)
-            return tuple(getattr(frame, self.method)(element).strip() for element in self.elements)
+            return tuple(self._cell(frame, element) for element in self.elements)
         return tuple(" ".join(self._parts(initial, state, element)) for element in self.elements)
+
+    def _cell(self, frame: Protocol, element: Any) -> str:
+        """What the spec's `@lane` method says. Raises SpecError if it fails."""
+        method = getattr(frame, self.method)
+        place = ir.Place(method.__code__.co_filename, method.__code__.co_firstlineno, 1)
+        with _users_code(place, f"the lane `{self.method}` of {show(element)}"):
+            text = method(element)
+        if not isinstance(text, str):
+            raise place.error(f"the lane `{self.method}` returns {show(text)}; return a text")
+        return text.strip()
 
     def _parts(self, initial: State, state: State, element: Any) -> Iterator[str]:
         """The contents of an element's variables.
@@ -135,7 +146,9 @@ class Lanes:
         names: dict[str, Any] = {}
         for source in reversed(sources_of(type(self.protocol))):
             names |= source.names
-        return write_caption(text, {**names, **dict(step.arguments), "self": self.protocol.frame(after)})
+        names |= {**dict(step.arguments), "self": self.protocol.frame(after)}
+        with _users_code(self.protocol.ir.action(step.action).place, f"the caption of {step}"):
+            return write_caption(text, names)
 
     def _beside(self, state: State) -> State:
         """The part of the state that the cells do not show."""
@@ -148,6 +161,16 @@ class Lanes:
                 case ir.SetDomain(set=ir.Read(variable=variable, keys=())):
                     return next((i for i, state in enumerate(trace.states[:number]) if value in state[variable]), None)
         return None
+
+
+@contextmanager
+def _users_code(place: ir.Place, what: str) -> Iterator[None]:
+    """Captions and lanes are any Python. Their failure is an error of the spec."""
+    try:
+        yield
+    except (Exception, SystemExit) as error:
+        found = f"{type(error).__name__}: {error}"
+        raise place.error(f"{what} fails with {found}; make it work in every state") from None
 
 
 def _sort_of_most(protocol: ir.ProtocolIR) -> SortType | None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from spec.language import Protocol, Scope, ir
-from spec.language.errors import ScopeError
+from spec.language.errors import IonianError, ScopeError
 from spec.language.protocol import refresh
 from spec.quorums import majorities
 
@@ -13,6 +13,8 @@ LARGEST_WITH_QUORUMS = 24
 
 def searchable(spec: Protocol | type[Protocol], scope: Scope | None = None) -> Protocol:
     """A protocol, or a class at a scope. Raises ScopeError if its subsets cannot be listed."""
+    if not issubclass(spec if isinstance(spec, type) else type(spec), Protocol):
+        raise IonianError(f"{spec!r} is not a spec; give a subclass of Protocol, or an object of one")
     refresh(spec)
     given = spec.scope if isinstance(spec, Protocol) else scope or spec.default_scope or Scope()
     systems = spec.quorum_systems if isinstance(spec, Protocol) else {}

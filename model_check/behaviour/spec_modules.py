@@ -23,7 +23,7 @@ from types import ModuleType
 from spec.language.live.bytecode import is_library
 from spec.language.source import read_text, top_level, tree_of_text
 
-_OWN_PACKAGES = ("spec", "proofs", "impl", "conformance")
+OWN_PACKAGES = ("spec", "proofs", "impl", "conformance")
 
 
 @dataclass(frozen=True)
@@ -55,7 +55,7 @@ class _Importer:
     def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
         """Python's own answer, with another loader. None leaves a library to Python."""
         found = PathFinder.find_spec(name, path, target)
-        if found is None or name.partition(".")[0] in _OWN_PACKAGES:
+        if found is None or name.partition(".")[0] in OWN_PACKAGES:
             return None
         if found.origin is None and not any(map(is_library, found.submodule_search_locations or ())):
             self.names.append(name)  # a folder without `__init__.py`

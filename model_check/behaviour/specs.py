@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import spec
-from model_check.behaviour.spec_modules import import_file
+from model_check.behaviour.spec_modules import OWN_PACKAGES, import_file
 from spec.language import IonianError, Protocol, SpecError
 from spec.language.errors import did_you_mean, nearest_or
 from spec.language.protocol import refresh
@@ -91,7 +91,15 @@ def _load(path: Path) -> Any:
         raise SpecError(f"Python syntax error: {error.msg}", error.filename or str(path), error.lineno or 1, error.offset or 1) from None
     except (Exception, SystemExit) as error:
         line = next((frame.lineno or 0 for frame in reversed(traceback.extract_tb(error.__traceback__)) if frame.filename == str(path.resolve())), 0)
-        raise SpecError(f"this file cannot be imported: {type(error).__name__}: {error}", str(path), line, 1) from None
+        raise SpecError(f"this file cannot be imported: {type(error).__name__}: {error}{_taken_name(error)}", str(path), line, 1) from None
+
+
+def _taken_name(error: BaseException) -> str:
+    """Advice if an import has gone to a package of Ionian, and not to the user's folder of that name."""
+    package = (error.name or "").partition(".")[0] if isinstance(error, ImportError) else ""
+    if package not in OWN_PACKAGES:
+        return ""
+    return f"; `{package}` is a package of Ionian. For a folder of your own, rename it, or write `from .{package}...`"
 
 
 def _only(module: Any, name: str, where: str) -> type[Protocol]:

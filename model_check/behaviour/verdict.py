@@ -125,6 +125,7 @@ def resolve_names(protocol: Protocol, kind: str, wanted: tuple[str, ...], *more:
 
     Raises SpecError for an unknown name.
     """
+    wanted = (wanted,) if isinstance(wanted, str) else wanted
     known = tuple(p.name for p in protocol.ir.of_kind("constraint")) if kind == "constraint" else properties_of(protocol)
     found = tuple(present_name(name.replace("-", "_"), known) for name in wanted)
     check_names(f"{protocol.ir.name}: {kind}", found, (*known, *more))

@@ -92,7 +92,7 @@ class Source:
             return text.source
         module = sys.modules.get(thing.__module__)
         file = getattr(module, "__file__", None)
-        if not file:
+        if not file or file == "<stdin>":
             raise SpecError(f"{thing.__qualname__} was defined in an interactive session; write the spec in a file")
         return cls(file, vars(module))
 
