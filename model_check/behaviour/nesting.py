@@ -17,7 +17,8 @@ def blaming_nesting(protocol: ir.ProtocolIR) -> Iterator[None]:
     try:
         yield
     except RecursionError:
-        parts = (protocol.init, *protocol.actions, *protocol.properties)
+        parts: list[ir.Action | ir.Property]
+        parts = [protocol.init, *protocol.actions, *protocol.properties]
         deepest = max(parts, key=_depth)
         if _depth(deepest) <= _SURELY_FITS:
             raise

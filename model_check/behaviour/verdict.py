@@ -120,7 +120,7 @@ def as_json(value: Any) -> Any:
             return value
 
 
-def resolve_names(protocol: Protocol, kind: str, wanted: tuple[str, ...], *more: str) -> tuple[str, ...]:
+def resolve_names(protocol: Protocol, kind: str, wanted: str | tuple[str, ...], *more: str) -> tuple[str, ...]:
     """The names of constraints or properties as the spec writes them. Hyphens may replace underscores. `more` are allowed besides the spec's own.
 
     Raises SpecError for an unknown name.

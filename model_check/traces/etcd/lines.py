@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from itertools import accumulate
 from typing import Any
 
 from model_check.behaviour.input_lines import BadLine, quoted
@@ -102,9 +101,11 @@ def read_etcd_events(lines: Iterable[tuple[int, str]], quickly: Callable[[int, s
     for line, event in RECORDS.decoded(file, lambda line, found: decode(line, found, file.skipped_fields)[0], quickly):
         events.append(event if event.line == line else replace(event, line=line))
     if len(named_nodes(events)) > MOST_NODES:
-        so_far = accumulate((event.nodes for event in events), set.union)
-        line = next(event.line for event, nodes in zip(events, so_far, strict=True) if len(nodes) > MOST_NODES)
-        raise BadLine(line, "event", f"names one node too many: a trace can have at most {MOST_NODES} nodes")
+        nodes: set[int] = set()
+        for event in events:
+            nodes |= event.nodes
+            if len(nodes) > MOST_NODES:
+                raise BadLine(event.line, "event", f"names one node too many: a trace can have at most {MOST_NODES} nodes")
     return events
 
 
