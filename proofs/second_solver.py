@@ -117,13 +117,13 @@ def table(found: dict[str, list[Opinion]], options: str = "") -> str:
 @click.command()
 @click.option("--deployed", is_flag=True, help="Ask about the proof of AnyRaft and DeployedRaft.")
 def main(deployed: bool) -> None:
-    """Ask about the proofs of Voting, Paxos and Raft, and write the table."""
+    """Ask about the proofs of Voting, Paxos, Multi-Paxos and Raft, and write the table."""
     if deployed:
         proof = shipped_proof("any-raft")
         page = table({proof.ir.name: list(opinions(proof))}, " --deployed")
         (Path(__file__).parent / "deployed" / "second-solver.md").write_text(page, encoding="utf-8")
         return
-    found = {protocol.ir.name: list(opinions(protocol)) for protocol in PROOFS.values()}
+    found = {protocol.ir.name: list(opinions(protocol)) for protocol in (*PROOFS.values(), shipped_proof("multi-paxos"))}
     Path(__file__).with_name("second-solver.md").write_text(table(found), encoding="utf-8")
 
 
