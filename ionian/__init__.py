@@ -12,6 +12,7 @@ Also in this folder:
 - `cli/`: commands and options.
 - `report/`: what commands print.
 - `explorer/`: the pages in the browser.
+- `serve/`: etcd's API on a replica.
 - `former/`: the commands, options and names of earlier releases.
 """
 

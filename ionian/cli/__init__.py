@@ -14,6 +14,7 @@ Also in this folder:
 - `thorough.py`: the scopes of `check --thorough` and `check --without`.
 - `bmc.py`, `induct.py`, `prove.py`: commands that use Z3.
 - `refine_impl.py`, `run_cluster.py`, `run_real.py`, `latency.py`: commands that run an implementation.
+- `serve.py`: the flags of `ionian/serve`.
 - `trace.py`, `linearize.py`: commands that check recorded files.
 - `explore.py`, `export.py`, `listing.py`: `explore` and `play`, `export`, `list`.
 - `files.py`, `long_search.py`, `watch.py`: options for output files, for long searches, and `--watch`.

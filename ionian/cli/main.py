@@ -46,6 +46,7 @@ COMMANDS = {
         "linearize": "linearize.linearize",
         "latency": "latency.latency",
     },
+    "Run a service": {"serve": "serve.serve"},
 }
 """The commands, grouped by the question that they answer. Each has its module in this folder, and its name there."""
 _PLACES = {name: place for commands in COMMANDS.values() for name, place in commands.items() if " " not in name}

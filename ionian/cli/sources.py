@@ -27,8 +27,8 @@ def check_sources() -> None:
 
 def elsewhere(command: Sequence[str]) -> str:
     """The folder that a command has checked, such as `spec/ in FOLDER`. Empty for the current folder, and for a spec that is named by its path."""
-    # Histories need no spec.
-    own = not command or command[0] == "linearize" or any(".py" in argument or argument in ("-h", "--help", "--version") for argument in command)
+    # Histories and servers need no spec.
+    own = not command or command[0] in ("linearize", "serve") or any(".py" in argument or argument in ("-h", "--help", "--version") for argument in command)
     if own or any(_copies(Path.cwd())):
         return ""
     packages = ["impl"] if command[0] in ("run", "latency") else ["spec", "impl"] if command[:2] == ["refine", "impl"] else ["spec"]

@@ -52,8 +52,9 @@ class Endpoints:
         """The connection on an accepted socket. Raises OSError."""
         connect = asyncio.get_running_loop().connect_accepted_socket
         own = socket.socket(fileno=accepted.detach())  # from now on, only asyncio may close it
+        connection = Connection()  # with TLS, uvloop returns another protocol than this one
         async with asyncio.timeout(timeout):
-            _, connection = await connect(Connection, own, ssl=self._server)
+            await connect(lambda: connection, own, ssl=self._server)
         return connection
 
     async def dial(self, address: str, timeout: float) -> Connection:

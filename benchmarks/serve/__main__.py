@@ -1,0 +1,190 @@
+"""Measures three members of `ionian serve` beside three of etcd. Both keep their defaults."""
+
+from __future__ import annotations
+
+import asyncio
+import shutil
+import sys
+import tempfile
+import time
+from collections import defaultdict
+from collections.abc import Sequence
+from contextlib import ExitStack
+from dataclasses import dataclass, field
+from pathlib import Path
+from statistics import median
+
+import psutil
+import uvloop
+
+from benchmarks import page
+from benchmarks.serve.clusters import ETCD, IONIAN, NO_ETCD, Cluster, until
+from benchmarks.serve.load import Client, calls_within
+
+PAGE = page.ROOT / "docs" / "serve.md"
+_LOADS = [(kind, outstanding) for kind in ("writes", "reads") for outstanding in (1, 64)]
+_SECTION = """## Speed
+
+`python -m benchmarks.serve`: three members on loopback, fsync on, values of 256 bytes, \
+linearizable reads. One grpcio client at the leader shares the cores, which narrows the gap.
+
+{table}
+
+{machine}
+"""
+
+
+@dataclass(frozen=True)
+class Effort:
+    """How much is measured."""
+
+    rounds: int
+    seconds: float
+    kills: int
+    keys: int
+
+
+FULL = Effort(rounds=5, seconds=2, kills=21, keys=1_000_000)
+QUICK = Effort(rounds=1, seconds=0.2, kills=1, keys=2000)
+
+
+@dataclass
+class Figures:
+    """Of one server. The lists have a figure for each round."""
+
+    rates: dict[tuple[str, int], list[float]] = field(default_factory=lambda: defaultdict(list))
+    costs: dict[tuple[str, int], list[float]] = field(default_factory=lambda: defaultdict(list))
+    """The processor seconds of all members, for one call."""
+    failovers: list[float] = field(default_factory=list)
+    memory: int = 0
+    """The most bytes that a member has had resident."""
+    slowest_write: float = 0
+    elections: int = 0
+
+
+def _processor_seconds(cluster: Cluster) -> float:
+    return sum(sum(psutil.Process(node.process.pid).cpu_times()[:2]) for node in cluster.running)
+
+
+def _peak_memory(cluster: Cluster) -> int:
+    files = [Path(f"/proc/{node.process.pid}/status").read_text() for node in cluster.running]
+    return max(int(text.partition("VmHWM:")[2].split()[0]) for text in files) * 1024
+
+
+def _term(cluster: Cluster) -> int:
+    return max(int(until(node.status)["raftTerm"]) for node in cluster.running)
+
+
+async def _rates(cluster: Cluster, figures: Figures, seconds: float) -> None:
+    async with Client(cluster.leader().client) as client:
+        await client.fill()
+        for load in _LOADS:
+            kind, outstanding = load
+            spent, began = _processor_seconds(cluster), time.monotonic()
+            call = client.put if kind == "writes" else client.get
+            calls = await calls_within(call, outstanding, seconds)
+            figures.rates[load].append(calls / (time.monotonic() - began))
+            figures.costs[load].append((_processor_seconds(cluster) - spent) / calls)
+
+
+async def _failover(cluster: Cluster, figures: Figures) -> None:
+    leader = cluster.leader()
+    async with Client(next(node for node in cluster.nodes if node is not leader).client) as client:
+        await client.put(0)
+        began = time.monotonic()
+        leader.kill()
+        await client.until_written()
+        figures.failovers.append(time.monotonic() - began)
+    cluster.start(leader)
+    until(leader.is_healthy)
+
+
+async def _many_keys(cluster: Cluster, figures: Figures, keys: int) -> None:
+    term = _term(cluster)
+    async with Client(cluster.leader().client) as client:
+        figures.slowest_write = await client.fill(keys)
+        if (await client.count()).count != keys:
+            raise page.BenchmarkError("keys are missing")
+        for node in cluster.nodes:
+            until(node.is_healthy)
+        figures.memory = _peak_memory(cluster)
+        await client.empty()
+        if (await client.count()).count:
+            raise page.BenchmarkError("keys are left")
+    figures.elections = _term(cluster) - term
+
+
+async def _measure(effort: Effort, root: Path) -> list[Figures]:
+    """The servers take turns, so that a change in the machine's speed reaches both."""
+    programs = (IONIAN, ETCD)
+    found = [Figures() for _ in programs]
+    with ExitStack() as opened:
+        clusters = [
+            opened.enter_context(Cluster(program, root / f"small-{number}", 3))
+            for number, program in enumerate(programs)
+        ]
+        for _ in range(effort.kills):
+            for cluster, figures in zip(clusters, found, strict=True):
+                await _failover(cluster, figures)
+        for _ in range(effort.rounds):
+            for cluster, figures in zip(clusters, found, strict=True):
+                await _rates(cluster, figures, effort.seconds)
+    for number, program in enumerate(programs):
+        with Cluster(program, root / f"large-{number}", 3) as cluster:
+            await _many_keys(cluster, found[number], effort.keys)
+    return found
+
+
+def _row(name: str, values: Sequence[float], digits: int = 0) -> page.Row:
+    ours, theirs = values
+    ratio = f"{ours / theirs:.2f}" if theirs else ""
+    return (name, f"{ours:,.{digits}f}", f"{theirs:,.{digits}f}", ratio)
+
+
+def _rows(both: Sequence[Figures], effort: Effort) -> list[page.Row]:
+    rows = [
+        _row(f"{kind}/s, {n} outstanding", [median(f.rates[kind, n]) for f in both])
+        for kind, n in _LOADS
+    ]
+    costs = [median(f.costs["writes", 64]) * 1e6 for f in both]
+    failovers = [median(f.failovers) for f in both]
+    return [
+        *rows,
+        _row("processor µs/write, 64 outstanding", costs),
+        _row(f"failover, s, median of {effort.kills}", failovers, 2),
+        _row(f"{effort.keys:,} keys: peak MB", [f.memory / 1e6 for f in both]),
+        _row("slowest write while loading, s", [f.slowest_write for f in both], 2),
+        _row("elections while loading, deleting, compacting", [f.elections for f in both]),
+    ]
+
+
+def _print_targets(ours: Figures, theirs: Figures) -> None:
+    rates = {load: median(ours.rates[load]) / median(theirs.rates[load]) for load in _LOADS}
+    failover = median(ours.failovers) / median(theirs.failovers)
+    memory = ours.memory / theirs.memory
+    by_load = [(f"{kind}, {n}", f"{rate:.2f}", rate >= 0.8) for (kind, n), rate in rates.items()]
+    page.print_targets(
+        [
+            *page.target("0.8 times etcd's rate", by_load),
+            *page.target("failover no slower", [("", f"{failover:.2f}", failover <= 1)]),
+            *page.target("no election", [("", str(ours.elections), not ours.elections)]),
+            *page.target("at most 2 times the memory", [("", f"{memory:.2f}", memory <= 2)]),
+        ]
+    )
+
+
+def measure(quick: bool) -> tuple[str, bool]:
+    """The section of the page."""
+    if shutil.which(ETCD[0]) is None:
+        raise page.BenchmarkError(NO_ETCD)
+    effort = QUICK if quick else FULL
+    with tempfile.TemporaryDirectory() as root, asyncio.Runner(loop_factory=uvloop.Loop) as runner:
+        both = runner.run(_measure(effort, Path(root)))
+    _print_targets(*both)
+    version = page.call([*ETCD, "--version"]).split()[2]
+    table = page.table(["", "Ionian", "etcd", "ratio"], _rows(both, effort))
+    return _SECTION.format(table=table, machine=page.conditions(etcd=version)), False
+
+
+if __name__ == "__main__":
+    sys.exit(page.publish(PAGE, measure))

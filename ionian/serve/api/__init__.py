@@ -1,0 +1,5 @@
+"""What etcd's clients send and expect.
+
+- `messages.py`: the messages. `schema.py`: makes protobuf classes of them.
+- `errors.py`: etcd's errors. `checks.py`: what is wrong with a request, whatever the store holds.
+"""

@@ -1,0 +1,78 @@
+"""etcd's errors. Clients recognize them by their text."""
+
+from __future__ import annotations
+
+from enum import Enum
+
+from grpc import StatusCode as Code
+
+
+class Error(Enum):
+    """A status code, and the text after `etcdserver: `."""
+
+    EMPTY_KEY = Code.INVALID_ARGUMENT, "key is not provided"
+    KEY_NOT_FOUND = Code.INVALID_ARGUMENT, "key not found"
+    VALUE_PROVIDED = Code.INVALID_ARGUMENT, "value is provided"
+    LEASE_PROVIDED = Code.INVALID_ARGUMENT, "lease is provided"
+    TOO_MANY_OPS = Code.INVALID_ARGUMENT, "too many operations in txn request"
+    DUPLICATE_KEY = Code.INVALID_ARGUMENT, "duplicate key given in txn request"
+    TOO_LARGE = Code.INVALID_ARGUMENT, "request is too large"
+    COMPACTED = Code.OUT_OF_RANGE, "mvcc: required revision has been compacted"
+    FUTURE_REVISION = Code.OUT_OF_RANGE, "mvcc: required revision is a future revision"
+    NO_SPACE = Code.RESOURCE_EXHAUSTED, "mvcc: database space exceeded"
+    TOO_MANY_REQUESTS = Code.RESOURCE_EXHAUSTED, "too many requests"
+
+    LEASE_NOT_FOUND = Code.NOT_FOUND, "requested lease not found"
+    LEASE_EXISTS = Code.FAILED_PRECONDITION, "lease already exists"
+    TTL_TOO_LARGE = Code.OUT_OF_RANGE, "too large lease TTL"
+
+    BAD_URLS = Code.INVALID_ARGUMENT, "given member URLs are invalid"
+    PEER_URL_EXISTS = Code.FAILED_PRECONDITION, "Peer URLs already exists"
+    MEMBER_NOT_FOUND = Code.NOT_FOUND, "member not found"
+    NOT_ENOUGH_STARTED = (
+        Code.FAILED_PRECONDITION,
+        "re-configuration failed due to not enough started members",
+    )
+    NOT_LEARNER = Code.FAILED_PRECONDITION, "can only promote a learner member"
+    LEARNER_NOT_READY = (
+        Code.FAILED_PRECONDITION,
+        "can only promote a learner member which is in sync with leader",
+    )
+    NOT_LEADER = Code.FAILED_PRECONDITION, "not leader"
+    BAD_TRANSFEREE = Code.FAILED_PRECONDITION, "bad leader transferee"
+
+    NO_LEADER = Code.UNAVAILABLE, "no leader"
+    STOPPED = Code.UNAVAILABLE, "server stopped"
+    TIMEOUT = Code.UNAVAILABLE, "request timed out"
+    UNHEALTHY = Code.UNAVAILABLE, "unhealthy cluster"
+
+    def __init__(self, code: Code, text: str) -> None:
+        self.code = code
+        self.text = f"etcdserver: {text}"
+
+
+class CallError(Exception):
+    """Ends a call with a status."""
+
+    def __init__(self, code: Code, text: str) -> None:
+        super().__init__(text)
+        self.code = code
+        self.text = text
+
+
+class EtcdError(CallError):
+    """Ends a call as etcd would."""
+
+    def __init__(self, error: Error) -> None:
+        super().__init__(error.code, error.text)
+        self.error = error
+
+
+def invalid(problem: str) -> CallError:
+    """The error for a bad request that etcd has no words for."""
+    return CallError(Code.INVALID_ARGUMENT, f"ionian: {problem:.500}")
+
+
+def unimplemented(what: str) -> CallError:
+    """The error for a method or a field that Ionian lacks."""
+    return CallError(Code.UNIMPLEMENTED, f"ionian: {what:.500} is not implemented")

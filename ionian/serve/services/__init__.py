@@ -1,0 +1,9 @@
+"""What each call does at one member. A service takes a message, and returns an encoded one.
+
+- `methods.py`: the table of all methods, and what happens before and after each call.
+- `kv.py`, `leases.py`, `cluster.py`, `maintenance.py`: etcd's services of these names.
+- `watch_stream.py`: the watchers of one client. `watchers.py`: hands changes to all watchers.
+- `events.py`: the responses for a watcher. `expiry.py`: the leader ends leases.
+- `member.py`: the replica, with etcd's errors. `urls.py`: etcd's form of addresses.
+- `racing.py`: tasks that end together.
+"""

@@ -1,0 +1,163 @@
+"""One member: its replica with etcd's errors, and what it knows without asking anybody."""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import logging
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import TypeVar
+
+from ionian import (
+    CommandFailed,
+    LongWork,
+    NotApplied,
+    Overloaded,
+    Replica,
+    ReplicaError,
+    Stopped,
+)
+from ionian.serve.api import messages as pb
+from ionian.serve.api.errors import Error, EtcdError
+from ionian.serve.store import commands
+from ionian.serve.store.commands import Command
+from ionian.serve.store.store import Result, Store
+
+T = TypeVar("T")
+
+logger = logging.getLogger("ionian.serve")
+
+
+@dataclass(frozen=True)
+class Limits:
+    """The defaults are etcd's. Times are in seconds."""
+
+    request_bytes: int = 1536 << 10
+    txn_ops: int = 128
+    quota_bytes: int = 2 << 30
+    election_timeout: float = 1.0
+    progress_interval: float = 600.0
+    """Between two notifications for an idle watcher that has asked for them."""
+
+    @property
+    def timeout(self) -> float:
+        """For a request."""
+        return 5 + 2 * self.election_timeout
+
+
+@dataclass(slots=True)
+class Summary:
+    """The store after its last command. Unlike a read, this does not wait for a snapshot."""
+
+    revision: int = 1
+    compacted: int = -1
+    size: int = 0
+    keys: int = 0
+    leases: int = 0
+    alarms: tuple[int, ...] = ()
+
+    @classmethod
+    def of(cls, store: Store) -> Summary:
+        """The summary of a store."""
+        keyspace = store.keyspace
+        counts = len(keyspace.live), len(store.leases.by_id)
+        return cls(keyspace.revision, keyspace.compacted, store.size, *counts, (*store.alarms,))
+
+
+def hashed(text: str) -> int:
+    """A positive number below 2**60 that stands for a text."""
+    digest = hashlib.sha256(text.encode(errors="replace")).digest()
+    return int.from_bytes(digest[:8]) >> 4 or 1
+
+
+def translated(error: ReplicaError) -> Exception:
+    """The replica's error as etcd's. After a timeout, a client must assume any outcome."""
+    if isinstance(error, CommandFailed):
+        return error
+    if isinstance(error, Overloaded):
+        return EtcdError(Error.TOO_MANY_REQUESTS)
+    return EtcdError(Error.STOPPED if isinstance(error, Stopped) else Error.TIMEOUT)
+
+
+class Member:
+    """What the services share. The replica must call `notice_leader`, and renew `summary`."""
+
+    def __init__(self, replica: Replica[Store], node: int, cluster: str, limits: Limits) -> None:
+        self.replica = replica
+        self.id = node
+        self.limits = limits
+        self.summary = Summary()
+        self.leader: int | None = None
+        self.term = 0
+        self.leader_changes = 0
+        self.is_ready = asyncio.Event()
+        """Set once the store has all that was committed before this start."""
+        self.is_cut_off = asyncio.Event()
+        """Set after three election timeouts without a leader, until there is one."""
+        self.is_stopping = asyncio.Event()
+        self._cluster_id = hashed(cluster)
+        self._cutting_off: asyncio.TimerHandle | None = None
+        self.signature = self._signature()
+        """Appended to an encoded response, this completes its header: protobuf merges the two."""
+
+    def _signature(self) -> bytes:
+        header = pb.ResponseHeader(
+            cluster_id=self._cluster_id, member_id=self.id, raft_term=self.term
+        )
+        return pb.HeaderOnly(header=header).SerializeToString()
+
+    def notice_leader(self, _: int | None) -> None:
+        """The leader or its term has changed."""
+        status = self.replica.status()
+        self.leader = status.leader
+        self.term = status.term
+        self.signature = self._signature()
+        if self._cutting_off is not None:
+            self._cutting_off.cancel()
+        if self.leader is None:
+            delay = 3 * self.limits.election_timeout
+            self._cutting_off = asyncio.get_running_loop().call_later(delay, self.is_cut_off.set)
+        else:
+            self.leader_changes += 1
+            self.is_cut_off.clear()
+
+    async def submit(self, command: Command) -> bytes:
+        """Apply a command on all members. Returns the encoded response."""
+        result: Result = await self.replica.submit(commands.encode(command))
+        if isinstance(result, str):
+            raise EtcdError(Error[result])
+        return result
+
+    async def insist(self, command: Command) -> None:
+        """Submit a command that can be repeated, until it is applied. Raises Stopped."""
+        while True:
+            try:
+                await self.submit(command)
+            except (Stopped, CommandFailed):
+                raise
+            except ReplicaError as error:
+                logger.warning("waiting for a majority: %s", str(error).partition("; ")[2] or error)
+                await asyncio.sleep(self.limits.election_timeout)
+            else:
+                return
+
+    async def look(self, query: Callable[[Store], T | LongWork[T]]) -> T:
+        """Query this member's store, however long a snapshot keeps it busy."""
+        while True:
+            try:
+                return await self.replica.read(query, stale=True)
+            except Stopped:
+                raise
+            except NotApplied:
+                await asyncio.sleep(self.limits.election_timeout)
+
+    async def check_space(self, size: int) -> None:
+        """Refuse a request that would exceed the quota, and raise the alarm."""
+        if self.summary.size + size > self.limits.quota_bytes:
+            if self.id not in self.summary.alarms:
+                logger.warning("the quota is used up: delete keys, compact, and disarm the alarm")
+                with suppress(ReplicaError):
+                    await self.submit(commands.SetAlarm(self.id, is_active=True))
+            raise EtcdError(Error.NO_SPACE)

@@ -1,0 +1,75 @@
+"""The process of a member: its logs, its signals and its event loop."""
+
+from __future__ import annotations
+
+import asyncio
+import gc
+import logging
+import re
+import signal
+from collections.abc import Callable
+
+import uvloop
+
+from ionian import ReplicaError
+from ionian.serve.ports.listening import StartError
+from ionian.serve.services.member import Member
+from ionian.serve.services.racing import race
+from ionian.serve.start.flags import Config
+from ionian.serve.start.server import serve
+
+_ID = re.compile(r"\b\d{13,19}\b")
+
+
+def in_hex(text: str) -> str:
+    """A text of the replica, with the ids of members as etcdctl shows them."""
+    return _ID.sub(lambda found: f"{int(found[0]):x}", text)
+
+
+class _Formatter(logging.Formatter):
+    def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802
+        record.message = in_hex(re.sub(r"^node \d+: ", "", record.message))
+        return super().formatMessage(record)
+
+
+def run(
+    config: Config, on_ready: Callable[[], object], level: int, lifeline: int | None = None
+) -> None:
+    """Serve until Ctrl-C or SIGTERM, or until the file `lifeline` can be read.
+
+    Raises:
+        StartError: The member cannot start, or its replica has stopped.
+    """
+    handler = logging.StreamHandler()
+    handler.setFormatter(
+        _Formatter("%(asctime)s %(member)s: %(message)s", defaults={"member": config.name})
+    )
+    logging.basicConfig(handlers=[handler])
+    logging.getLogger("ionian").setLevel(level)
+    try:
+        uvloop.run(_until_stopped(config, on_ready, lifeline))
+    except ReplicaError as error:
+        raise StartError(in_hex(str(error))) from None
+
+
+async def _until_stopped(
+    config: Config, on_ready: Callable[[], object], lifeline: int | None
+) -> None:
+    loop = asyncio.get_running_loop()
+    stop = asyncio.Event()
+    for number in (signal.SIGINT, signal.SIGTERM):
+        if signal.getsignal(number) is not signal.SIG_IGN:
+            loop.add_signal_handler(number, stop.set)
+
+    def orphaned(descriptor: int) -> None:
+        loop.remove_reader(descriptor)
+        stop.set()
+
+    if lifeline is not None:
+        loop.add_reader(lifeline, orphaned, lifeline)
+
+    def ready(_: Member) -> None:
+        gc.freeze()  # a full collection need not look at the modules, or at a restored store
+        on_ready()
+
+    await race(serve(config, ready), stop.wait())

@@ -1,0 +1,89 @@
+"""Range: the records of some keys at some revision, filtered, sorted and cut."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from itertools import islice
+from operator import attrgetter
+
+from ionian.serve.api import messages as pb
+from ionian.serve.api.errors import Error, EtcdError
+from ionian.serve.store.keyspace import Keyspace
+from ionian.serve.store.sorting import sorted_in_runs
+
+_SORT_FIELDS = ("key", "version", "create_revision", "mod_revision", "value")
+"""By `SortTarget`."""
+
+
+def check_revision(keyspace: Keyspace, revision: int) -> None:
+    """Refuse a revision that the keyspace does not have."""
+    if revision > keyspace.revision:
+        raise EtcdError(Error.FUTURE_REVISION)
+    if revision < keyspace.compacted:
+        raise EtcdError(Error.COMPACTED)
+
+
+def effort(keyspace: Keyspace, request: pb.RangeRequest) -> int:
+    """About how many records a request makes the store look at."""
+    count = keyspace.count(request.key, request.range_end)
+    if 0 < request.revision < keyspace.revision:
+        return count + len(keyspace.history) - keyspace.history.position(request.revision + 1)
+    if request.count_only:
+        return 0
+    return min(count, _needed(request) or count)
+
+
+def answer(keyspace: Keyspace, request: pb.RangeRequest, response: pb.RangeResponse) -> None:
+    """Fill an empty response."""
+    records: Iterable[bytes]
+    if request.revision > 0:
+        check_revision(keyspace, request.revision)
+    if 0 < request.revision < keyspace.revision:
+        records = keyspace.records_at(request.revision, request.key, request.range_end)
+        response.count = len(records)
+    else:
+        records = keyspace.records(request.key, request.range_end)
+        response.count = keyspace.count(request.key, request.range_end)
+    response.header.revision = keyspace.revision
+    if request.count_only:
+        return
+    found: Iterable[pb.KeyValue] = map(pb.KeyValue.FromString, islice(records, _needed(request)))
+    if _has_filter(request):
+        found = (kv for kv in found if _passes(request, kv))
+    if request.sort_order or request.sort_target:
+        field = attrgetter(_SORT_FIELDS[request.sort_target])
+        found = sorted_in_runs(found, field, request.sort_order == pb.SortOrder.DESCEND)
+    for position, kv in enumerate(found):
+        if 0 < request.limit == position:
+            response.more = True
+            break
+        if request.keys_only:
+            kv.value = b""
+        response.kvs.append(kv)
+
+
+def _needed(request: pb.RangeRequest) -> int | None:
+    """How many of the first records decide the answer; None if all do.
+
+    Given a `sort_target` without a `sort_order`, etcd also sorts only these.
+    """
+    is_in_order = not request.sort_order or (
+        request.sort_order == pb.SortOrder.ASCEND and not request.sort_target
+    )
+    if 0 < request.limit < 2**62 and is_in_order and not _has_filter(request):
+        return request.limit + 1
+    return None
+
+
+def _has_filter(request: pb.RangeRequest) -> bool:
+    by_mod = request.min_mod_revision or request.max_mod_revision
+    return bool(by_mod or request.min_create_revision or request.max_create_revision)
+
+
+def _passes(request: pb.RangeRequest, kv: pb.KeyValue) -> bool:
+    def within(least: int, revision: int, most: int) -> bool:
+        return least <= revision <= (most or revision)
+
+    return within(request.min_mod_revision, kv.mod_revision, request.max_mod_revision) and within(
+        request.min_create_revision, kv.create_revision, request.max_create_revision
+    )

@@ -1,0 +1,16 @@
+"""The benchmark of `ionian serve` runs, and each row has a figure for both servers."""
+
+import re
+import sys
+
+import pytest
+
+from benchmarks.page import call
+from tests.ionian.serve.clients import needs_etcd
+
+
+@needs_etcd
+@pytest.mark.long
+def test_a_quick_run():
+    section = call([sys.executable, "-m", "benchmarks.serve", "--quick"], limit=600).partition("## Speed")[2]
+    assert len(re.findall(r"\| [\d,.]+ \| [\d,.]+ \|", section)) == 9

@@ -1,0 +1,46 @@
+"""The commands of docs/serve.md work, at free ports."""
+
+import json
+import re
+import shlex
+import shutil
+import subprocess
+
+import pytest
+import trustme
+
+from benchmarks.serve.clusters import IONIAN, PATIENCE, Cluster, environment
+from ionian.cli.main import run
+from tests.docs.pages import DOCS
+from tests.ionian.serve.clients import needs_etcd
+
+PAGE = (DOCS / "serve.md").read_text(encoding="utf-8")
+FIRST_STEPS, REAL_MEMBER = re.findall(r"```sh\n(.*?)```", PAGE, flags=re.DOTALL)
+
+
+@needs_etcd
+@pytest.mark.skipif(not shutil.which("curl"), reason="curl is missing; on Debian: apt-get install curl")
+@pytest.mark.slow
+def test_the_first_steps(tmp_path):
+    with Cluster(IONIAN, tmp_path, 1) as cluster:
+        (node,) = cluster.nodes
+        script = FIRST_STEPS.replace("127.0.0.1:2381", node.http)
+        settings = environment() | {"ETCDCTL_ENDPOINTS": node.client, "ETCDCTL_DIAL_TIMEOUT": "60s", "ETCDCTL_COMMAND_TIMEOUT": "60s"}
+        token, done, found = subprocess.check_output(["sh", "-ec", script], env=settings, text=True, timeout=PATIENCE).splitlines()
+    assert (token, done) == ("2", "OK")
+    assert json.loads(found)["kvs"][0]["value"] == "Ymx1ZQ=="
+
+
+def test_the_flags_of_a_real_member_are_accepted(tmp_path, monkeypatch):
+    """The member does not start here: its hosts do not exist. tests/ionian/serve/test_start.py starts one with TLS."""
+    authority = trustme.CA()
+    issued = authority.issue_cert("a.example")
+    files = {"a.pem": issued.cert_chain_pems[0], "a.key": issued.private_key_pem, "clients.pem": authority.cert_pem, "peers.pem": authority.cert_pem}
+    for name, content in files.items():
+        content.write_to_path(tmp_path / name)
+    started = []
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("ionian.serve.start.process.run", lambda config, *_: started.append(config))
+    assert run(shlex.split(REAL_MEMBER.replace("\\\n", ""))[1:]) == 0
+    assert started[0].tls.authority.name == "clients.pem"
+    assert started[0].peers.cluster["a"] == "a.example:2380"

@@ -1,0 +1,315 @@
+"""Hypothesis sends the same requests to etcd and to Ionian. Answers, revisions, events and errors must be equal.
+
+Left out are ids, terms, the remaining time of a lease, the order within lists of leases and of their keys, how events are batched, and the faults of
+etcd 3.4.23 that are named below.
+"""
+
+import json
+from collections import Counter, defaultdict
+from contextlib import ExitStack
+from urllib.error import HTTPError
+
+import grpc
+import pytest
+from hypothesis import HealthCheck, settings
+from hypothesis import strategies as st
+from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
+
+from benchmarks.serve.clusters import ETCD, IONIAN, Cluster, fetch
+from tests.ionian.serve import strategies as some
+from tests.ionian.serve.clients import EVERYTHING, Client, Watch, needs_etcd
+
+pytestmark = [needs_etcd, pytest.mark.slow]
+
+
+class Pair:
+    """etcd and Ionian. They keep their state from one example to the next, and so their revisions stay equal."""
+
+    def __init__(self, nodes, clients):
+        self.nodes = nodes
+        self.clients = clients
+        self.revision = 1
+        self.compacted = 0
+        self.seen = Counter()
+
+    def call(self, name, **fields):
+        fields = some.resolved(fields, self.revision)
+        theirs, ours = (outcome(client, name, fields) for client in self.clients)
+        assert ours == theirs, (name, fields)
+        if isinstance(ours, tuple):
+            self.seen[ours[1]] += 1
+            return None
+        self.revision = max(self.revision, ours.header.revision)
+        if name == "Compact":
+            self.compacted = fields["revision"]
+        return ours
+
+
+def outcome(client, name, fields):
+    try:
+        response = client.renew(fields["ID"])[0] if name == "LeaseKeepAlive" else getattr(client, name)(**fields)
+    except grpc.RpcError as error:
+        return error.code(), error.details()
+    if name == "LeaseTimeToLive":
+        response.keys.sort()
+        if response.grantedTTL and 0 <= response.grantedTTL - response.TTL < 300:
+            response.TTL = 0
+    if name == "Alarm":  # etcd leaves this header empty
+        response.ClearField("header")
+    if name == "LeaseLeases":
+        response.leases.sort(key=lambda lease: lease.ID)
+    return anonymous(response)
+
+
+def anonymous(response):
+    header = response.header
+    header.cluster_id, header.member_id, header.raft_term = (min(number, 1) for number in (header.cluster_id, header.member_id, header.raft_term))
+    return response
+
+
+@pytest.fixture
+def pair(tmp_path):
+    with ExitStack() as opened:
+        nodes = [opened.enter_context(Cluster(program, tmp_path / name, 1)).nodes[0] for name, program in (("etcd", ETCD), ("ionian", IONIAN))]
+        yield Pair(nodes, [opened.enter_context(Client(node.client)) for node in nodes])
+        assert "Traceback" not in nodes[1].log.read_text()
+
+
+class Stream:
+    """A stream of Watch, whose events are sorted by watcher."""
+
+    def __init__(self, client):
+        self.watch = Watch(client)
+        self.events = defaultdict(list)
+
+    def read(self):
+        response = self.watch.next()
+        self.events[response.watch_id] += response.events
+        return None if response.events else anonymous(response)
+
+    def answer(self):
+        while (response := self.read()) is None:
+            pass
+        return response
+
+    def events_until(self, watcher, revision):
+        events = self.events[watcher]
+        while not events or events[-1].kv.mod_revision < revision:
+            assert self.read() is None
+        return self.events.pop(watcher)
+
+
+class Requests(RuleBasedStateMachine):
+    def __init__(self, pair):
+        super().__init__()
+        self.pair = pair
+        self.streams = [Stream(client) for client in pair.clients]
+        self.watchers = {}
+        for lease in some.LEASES:
+            pair.call("LeaseRevoke", ID=lease)
+        pair.call("DeleteRange", **EVERYTHING)
+
+    def teardown(self):
+        try:
+            self.compare_events()
+        finally:
+            for stream in self.streams:
+                stream.watch.__exit__()
+
+    @initialize(keys=st.lists(st.tuples(st.sampled_from(some.KEYS), some.values, st.sampled_from([0, 0, 1])), min_size=3, max_size=7))
+    def fill(self, keys):
+        self.pair.call("LeaseGrant", ID=1, TTL=1000)
+        for key, value, lease in keys:
+            self.pair.call("Put", key=key, value=value, lease=lease)
+
+    @rule(requests=st.lists(some.ranges, min_size=1, max_size=4))
+    def range(self, requests):
+        for request in requests:
+            self.pair.call("Range", **request)
+
+    @rule(request=some.puts)
+    def put(self, request):
+        self.pair.call("Put", **request)
+
+    @rule(request=some.deletions)
+    def delete(self, request):
+        self.pair.call("DeleteRange", **request)
+
+    @rule(request=some.txns)
+    def txn(self, request):
+        operations = list(some.operations(request))
+        puts = [operation["request_put"] for operation in operations if "request_put" in operation]
+        if any("request_delete_range" in operation for operation in operations):
+            for put in puts:  # etcd crashes if the transaction deletes the key before
+                put["ignore_value"] = put["ignore_lease"] = False
+        self.pair.call("Txn", **request)
+
+    @rule(revision=some.revisions)
+    def compact(self, revision):
+        self.compare_events()  # etcd looks prev_kv up when it sends an event
+        self.pair.call("Compact", revision=revision, physical=True)
+
+    @rule(lease=some.leases, ttl=st.sampled_from([1000, 2000, 9_000_000_001]))
+    def grant(self, lease, ttl):
+        self.pair.call("LeaseGrant", ID=lease, TTL=ttl)
+
+    @rule(lease=some.leases, name=st.sampled_from(["LeaseRevoke", "LeaseKeepAlive"]))
+    def change_lease(self, lease, name):
+        self.pair.call(name, ID=lease)
+
+    @rule(lease=some.leases, keys=st.booleans())
+    def read_leases(self, lease, keys):
+        self.pair.call("LeaseTimeToLive", ID=lease, keys=keys)
+        self.pair.call("LeaseLeases")
+
+    def exchange(self, **request):
+        for stream in self.streams:
+            stream.watch.send(**request)
+        return self.answer()
+
+    def answer(self):
+        theirs, ours = (stream.answer() for stream in self.streams)
+        assert ours == theirs
+        self.pair.seen[ours.cancel_reason] += 1
+        return ours
+
+    @rule(request=some.watches, ago=st.none() | st.integers(-1, 8))
+    def watch(self, request, ago):
+        start = 0 if ago is None else max(self.pair.revision - ago, 1)
+        if start and start == self.pair.compacted:
+            start += 1  # etcd loses a deletion at that very revision
+        created = self.exchange(create_request=request | {"start_revision": start})
+        if created.canceled:
+            return
+        if 0 < start < self.pair.compacted:
+            assert self.answer().compact_revision
+            self.pair.seen["a compacted watch"] += 1
+        else:
+            self.watchers[created.watch_id] = request
+
+    @rule(choice=st.integers(0, 5))
+    def cancel(self, choice):
+        if not self.watchers:
+            return
+        self.compare_events()
+        watcher = sorted(self.watchers)[choice % len(self.watchers)]
+        del self.watchers[watcher]
+        self.exchange(cancel_request={"watch_id": watcher})
+        self.exchange(progress_request={})
+
+    def compare_events(self):
+        """Give each watcher one more event, and compare all up to that one."""
+        for watcher, request in self.watchers.items():
+            key = request["key"] or b"\0"
+            filters = set(request.get("filters", ()))
+            if filters == {0, 1}:
+                assert not any(stream.events[watcher] for stream in self.streams)
+                continue
+            self.pair.call("Put", key=key, value=b"last")
+            if 0 in filters:
+                self.pair.call("DeleteRange", key=key)
+            theirs, ours = (stream.events_until(watcher, self.pair.revision) for stream in self.streams)
+            assert ours == theirs
+            self.pair.seen["events"] += len(ours)
+        for watcher, request in self.watchers.items():  # the later watchers' events reach the earlier ones, too
+            if set(request.get("filters", ())) != {0, 1} and len(self.watchers) > 1:
+                self.drain(watcher)
+
+    def drain(self, watcher):
+        ours = self.streams[1]
+        ours.watch.send(progress_request={})  # unlike etcd's answer, Ionian's follows all earlier events
+        ours.answer()
+        if events := ours.events.pop(watcher, None):
+            assert self.streams[0].events_until(watcher, events[-1].kv.mod_revision) == events
+
+
+def compare(pair, examples):
+    chosen = settings(max_examples=examples, stateful_step_count=40, suppress_health_check=list(HealthCheck), phases=["generate"], database=None)
+    run_state_machine_as_test(lambda: Requests(pair), settings=chosen)
+    print(f"revision {pair.revision}: {dict(pair.seen)}")  # noqa: T201
+    for words in ("events", "a compacted watch", "has been compacted", "future revision", "lease not found", "key not found", "range is empty"):
+        assert any(words in seen and count for seen, count in pair.seen.items()), f"never seen: {words}"
+
+
+def test_random_requests(pair):
+    compare(pair, 40)
+
+
+@pytest.mark.long
+def test_many_random_requests(pair):
+    compare(pair, 1000)
+
+
+def test_limits_and_rare_errors(pair):
+    def puts(count, prefix=b""):
+        return [{"request_put": {"key": b"%b%d" % (prefix, number)}} for number in range(count)]
+
+    for revision in (-1, 0, 0, 1, 1, 2):
+        pair.call("Compact", revision=revision)
+    for count in (128, 129):
+        pair.call("Txn", success=puts(count))
+        pair.call("Txn", compare=[{"key": b"a"}] * count)
+        pair.call("Txn", failure=[*puts(99), {"request_txn": {"success": puts(count - 100, b"in")}}])
+    for size in ((1536 << 10) - 100, 1536 << 10):
+        pair.call("Put", key=b"large", value=bytes(size))
+        pair.call("Txn", success=[{"request_put": {"key": b"large", "value": bytes(size)}}])
+    pair.call("Txn", success=puts(1) * 2)
+    pair.call("Txn", success=[*puts(1), {"request_delete_range": {"key": b"0"}}])
+    for lease, ttl in enumerate((-1, 0, 1, 2, 3, 9_000_000_000), 1):
+        pair.call("LeaseGrant", ID=lease, TTL=ttl)
+    pair.call("LeaseRevoke", ID=0)
+    pair.call("MemberRemove", ID=5)
+    pair.call("MemberPromote", ID=5)
+    pair.call("MoveLeader", targetID=5)
+    for urls in ([], ["nonsense"], ["ftp://127.0.0.1:1"]):
+        pair.call("MemberAdd", peerURLs=urls)
+    assert {"etcdserver: too many operations in txn request", "etcdserver: request is too large"} <= set(pair.seen)
+
+
+def test_the_alarm(pair):
+    pair.call("Put", key=b"a")
+    for action in ("ACTIVATE", "ACTIVATE", "GET", "DEACTIVATE", "DEACTIVATE", "GET"):
+        pair.call("Alarm", action=action, memberID=7, alarm="NOSPACE")
+        pair.call("Put", key=b"b")
+        pair.call("LeaseGrant", ID=pair.revision, TTL=1000)
+        pair.call("Txn", failure=[{"request_put": {"key": b"c"}}])
+        pair.call("Txn", success=[{"request_delete_range": {"key": b"a"}}])
+    assert pair.seen["etcdserver: mvcc: database space exceeded"] == 9
+
+
+GATEWAY_CALLS = [
+    ("kv/put", {"key": "YQ==", "value": "/w==", "prev_kv": True}),
+    ("lease/grant", {"ID": "5", "TTL": 1000}),
+    ("kv/put", {"key": "YQ==", "lease": 5, "prevKv": True}),
+    ("kv/range", {"key": "AA==", "range_end": "AA==", "sort_order": "DESCEND", "sort_target": 3}),
+    ("kv/txn", {"compare": [{"key": "YQ==", "target": "CREATE", "result": "GREATER", "createRevision": 0}], "success": [{"requestRange": {"key": "YQ=="}}]}),
+    ("lease/keepalive", {"ID": 5}),
+    ("lease/leases", {}),
+    ("kv/lease/timetolive", {"ID": 6}),
+    ("watch", {"create_request": {"key": "YQ==", "start_revision": 1}}),
+    ("kv/lease/revoke", {"ID": 5}),
+    ("kv/deleterange", {"key": "YQ=="}),
+    ("kv/compaction", {"revision": 3}),
+    ("kv/range", {"key": "YQ==", "revision": 2}),
+    ("kv/put", {}),
+    ("lease/revoke", {"ID": 5}),
+    ("lease/grant", {"ID": 1, "TTL": 1000}),
+    ("lease/grant", {"ID": 1, "TTL": 1000}),
+]
+
+
+def test_the_gateway(pair):
+    def without_ids(found):
+        return {name: type(value) if name in ("cluster_id", "member_id", "raft_term") else value for name, value in found.items()}
+
+    def post(node, path, fields):
+        try:
+            response = fetch(f"http://{node.http}/v3/{path}", json.dumps(fields).encode())
+        except HTTPError as error:
+            response = error
+        with response:
+            return response.status, [json.loads(response.readline(), object_hook=without_ids) for _ in range(1 + (path == "watch"))]
+
+    for path, fields in GATEWAY_CALLS:
+        theirs, ours = (post(node, path, fields) for node in pair.nodes)
+        assert ours == theirs, path

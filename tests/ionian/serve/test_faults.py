@@ -1,0 +1,62 @@
+"""The servers under the faults of `ionian run raft --real`: kills, outages, pauses, partitions and replaced members."""
+
+import json
+import sys
+from itertools import groupby
+
+import pytest
+
+from impl.runtime.testing import processes
+from impl.runtime.testing.real_run import Plan
+from ionian.cli import run_real
+
+
+def run(plan, root, monkeypatch, bug="pass"):
+    program = f"import asyncio, tests.ionian.serve.faulty_member as member; {bug}; asyncio.run(member.main())"
+    monkeypatch.setattr(processes, "PROGRAM", (sys.executable, "-c", program))
+    return run_real._run(plan, root, lambda _: None)
+
+
+def check_watches(done):
+    """Each member's watcher has seen every revision once and whole, and all have seen the same."""
+    seen = {file.stem: list(map(json.loads, file.read_text().splitlines())) for file in done.root.glob("*.events")}
+    longest = max(seen.values(), key=len)
+    for name, events in seen.items():
+        revisions = [revision for revision, _ in groupby(event[0] for event in events)]
+        assert revisions == list(range(2, 2 + len(revisions))), f"{name} has a gap"
+        assert events == longest[: len(events)]
+    for node, counts in done.outcome.counts.items():
+        assert sorted(int(key[5:]) for _, key, _ in seen[f"node-{node}"] if key.startswith("call/")) == sorted(counts)
+
+
+def check(plan, root, monkeypatch):
+    done = run(plan, root, monkeypatch)
+    print(done.to_json())  # noqa: T201
+    assert not done.findings
+    assert (done.history.verdict, done.trace.verdict) == ("linearizable", "valid")
+    assert set(done.outcome.faults) == set(plan.faults)
+    check_watches(done)
+
+
+@pytest.mark.slow
+def test_each_kind_of_fault(tmp_path, monkeypatch):
+    check(Plan(seconds=0), tmp_path, monkeypatch)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", [1, 2])
+def test_many_faults(tmp_path, monkeypatch, seed):
+    check(Plan(seed=seed, kills=25), tmp_path, monkeypatch)
+
+
+@pytest.mark.long
+def test_stale_reads_are_found(tmp_path, monkeypatch):
+    done = run(Plan(seconds=30, faults=("partition",), clients=10), tmp_path, monkeypatch, "member.IS_SERIALIZABLE = True")
+    assert done.history.verdict == "not linearizable"
+
+
+@pytest.mark.long
+def test_a_gap_is_found(tmp_path, monkeypatch):
+    bug = "from ionian.serve.services.watchers import Watcher as W; wants = W.wants; W.wants = lambda w, c, p: wants(w, c, p) and c.revisions[p] != 3"
+    with pytest.raises(AssertionError, match="has a gap"):
+        check_watches(run(Plan(seconds=0, faults=("crash",)), tmp_path, monkeypatch, bug))

@@ -1,0 +1,154 @@
+"""The store alone, and on simulated clusters."""
+
+from itertools import count
+from random import Random
+
+import pytest
+from msgspec import msgpack
+
+from impl.runtime.machine import parts
+from ionian import LongWork, assert_replicates
+from ionian.serve.api import messages as pb
+from ionian.serve.store import commands, sorting
+from ionian.serve.store.store import Store
+
+KEYS = [b"a", b"b", b"c", b"d"]
+
+
+def put(key, **fields):
+    return commands.Put(pb.PutRequest(key=key, **fields).SerializeToString())
+
+
+def apply(store, command):
+    result = store.apply(commands.encode(command))
+    return result.result() if isinstance(result, LongWork) else result
+
+
+def draw(random):
+    key, other = random.sample(KEYS, 2)
+    lease = random.randint(1, 2)
+    txn = pb.TxnRequest(
+        compare=[{"key": key, "result": "GREATER", "version": 1}],
+        success=[{"request_delete_range": {"key": key, "prev_kv": True}}, {"request_put": {"key": other}}],
+        failure=[{"request_range": {"key": b"a", "range_end": b"\0", "revision": random.randrange(30)}}, {"request_put": {"key": key}}],
+    )
+    choices = [
+        *[put(key, value=random.randbytes(2), lease=random.randint(0, 2))] * 5,
+        *[commands.Txn(txn.SerializeToString())] * 3,
+        commands.DeleteRange(pb.DeleteRangeRequest(key=key, range_end=other).SerializeToString()),
+        commands.Compact(random.randrange(30)),
+        *[commands.Grant(lease, 5, random.random())] * 2,
+        commands.Renew(lease, random.random()),
+        commands.Revoke(lease),
+        commands.Lead(random.randrange(3), random.random()),
+        commands.Expire(lease, random.randrange(6), 2),
+        commands.SetAlarm(1, random.random() < 0.1),
+        commands.Describe(lease, "name", ("url",)),
+        commands.WantVoter(lease),
+    ]
+    return commands.encode(random.choice(choices))
+
+
+def view(store):
+    keyspace = store.keyspace
+    history = keyspace.history
+    changes = (list(history.revisions), history.keys, history.records, history.earlier)
+    leases = (list(store.leases.by_id), store.leases)
+    ordered = list(keyspace.records(b"", b"\0"))
+    return keyspace.revision, keyspace.compacted, store.size, ordered, changes, leases, msgpack.encode(store.members), store.wanted_voters, store.alarms
+
+
+@pytest.mark.slow
+def test_on_simulated_clusters():
+    coverage = assert_replicates(Store, draw, view=view, runs=2, steps=80)
+    assert coverage.restores
+    assert coverage.other_processes
+    assert not coverage.raised
+
+
+def test_every_old_revision_is_what_it_was():
+    random = Random(1)
+    store = Store()
+    states = {}
+    for _ in range(300):
+        store.apply(draw(random))
+        keyspace = store.keyspace
+        states[keyspace.revision] = list(keyspace.records(b"a", b"d"))
+        restored = Store()
+        restored.restore(parts.join(parts.split(store.snapshot())))
+        assert view(restored) == view(store)
+    assert 1 < keyspace.compacted < keyspace.revision - 20
+    for revision in range(keyspace.compacted, keyspace.revision + 1):
+        assert keyspace.records_at(revision, b"a", b"d") == states[revision]
+
+
+@pytest.mark.parametrize(("later", "survives"), [(commands.Renew(2, 0), False), (commands.Renew(1, 0), True), (commands.Lead(2, 0), True)])
+def test_a_renewal_or_a_new_leader_voids_an_expiry(later, survives):
+    store = Store()
+    for command in (commands.Lead(1, 0), commands.Grant(1, 5, 0), put(b"a", lease=1), later, commands.Lead(1, 0), commands.Expire(1, 1, 1)):
+        apply(store, command)
+    assert (b"a" in store.keyspace.live) == (1 in store.leases.by_id) == survives
+
+
+def test_work_on_many_keys_goes_to_a_thread():
+    store = Store()
+    apply(store, commands.Grant(1, 5, 0))
+    for number in range(2100):
+        apply(store, put(b"%d" % number, lease=1))
+    everything = {"key": b"\0", "range_end": b"\0"}
+    for long in ({}, {"limit": 1, "sort_order": "DESCEND"}, {"limit": 1, "min_mod_revision": 3}, {"count_only": True, "revision": 2}):
+        assert isinstance(store.range(pb.RangeRequest(**everything, **long)), LongWork)
+    for short in ({"limit": 10}, {"count_only": True}):
+        assert isinstance(store.range(pb.RangeRequest(**everything, **short)), bytes)
+    deletion = commands.DeleteRange(pb.DeleteRangeRequest(**everything).SerializeToString())
+    comparison = commands.Txn(pb.TxnRequest(success=[{"request_txn": {"compare": [everything]}}]).SerializeToString())
+    for command in (deletion, comparison, commands.Revoke(1), commands.Compact(2000)):
+        assert isinstance(store.apply(commands.encode(command)), LongWork)
+
+
+def test_sorting_in_runs_is_stable(monkeypatch):
+    monkeypatch.setattr(sorting, "_RUN", 7)
+    items = list(zip(Random(1).choices(range(5), k=50), count()))
+    for reverse in (False, True):
+        assert sorting.sorted_in_runs(items, lambda item: item[0], reverse) == sorted(items, key=lambda item: item[0], reverse=reverse)
+
+
+STORED_COMMANDS = {
+    "9201c4030a0161": put(b"a"),
+    "9202c400": commands.DeleteRange(b""),
+    "9203c400": commands.Txn(b""),
+    "920407": commands.Compact(7),
+    "9405010200": commands.Grant(1, 2, 0),
+    "93060100": commands.Renew(1, 0),
+    "920701": commands.Revoke(1),
+    "93080100": commands.Lead(1, 0),
+    "9409010203": commands.Expire(1, 2, 3),
+    "930a01c3": commands.SetAlarm(1, True),
+    "950b01a16d91a17590": commands.Describe(1, "m", ("u",)),
+    "920c01": commands.WantVoter(1),
+}
+
+
+def test_stored_commands_and_snapshots_keep_opening():
+    for stored, command in STORED_COMMANDS.items():
+        assert commands.decode(bytes.fromhex(stored)) == command
+    record = b"\n\x01a\x10\x02\x18\x02 \x010\x07"
+    store = Store()
+    store.restore(
+        {
+            "format": 1,
+            "keyspace": {"compacted": -1, "base": {}, "revisions": [2], "keys": [b"a"], "records": [record]},
+            "leases": [(7, 5, 1, 0.0, {b"a"})],
+            "timing": (1, 1, 0.0),
+            "members": b"\x80",
+            "wanted_voters": set(),
+            "alarms": set(),
+        }
+    )
+    apply(store, commands.Expire(7, 1, 1))
+    assert (store.keyspace.revision, store.keyspace.records_at(2, b"a", b"")) == (3, [record])
+
+
+def test_a_command_of_a_later_release_stops_the_member():
+    with pytest.raises(SystemExit, match="later release"):
+        Store().apply(msgpack.encode([99]))
