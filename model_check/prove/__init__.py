@@ -48,6 +48,7 @@ Also in this folder:
 - `formulas.py`, `comparisons.py`, `environment.py`: translate expressions.
 - `extremes.py`: `min` and `max` of many values, and neighbours in a ring.
 - `needs_scope.py`: refuses what has no unbounded form, and kinds of nodes that the prover does not know.
+- `sort_order.py`: the order of sorts, if the protocol gives none.
 - `sort_ends.py`: a step assumes that `x + 1` exists only where CPython evaluates it.
 - `configurations.py`, `opaque.py`: a configuration is a name, and tests of it are relations.
 - `counting.py`, `arithmetic.py`: prove the facts about those relations, and side conditions.

@@ -19,6 +19,7 @@ from model_check.prove.environment import Frame, Ground, State
 from model_check.prove.formulas import Formulas
 from model_check.prove.needs_scope import refuse_unknown
 from model_check.prove.refinement import Abstraction
+from model_check.prove.sort_order import order_of
 from model_check.prove.sorts import FALSE, Universe
 from model_check.prove.steps import Path, Steps
 from model_check.prove.values import Signature, Value
@@ -104,7 +105,7 @@ class Encoding:
         self.ir = protocol.ir
         self.obligations = obligations_of(protocol)
         self._reads = _reads_of_lemmas(self.ir)
-        self.universe = Universe(self.ir, protocol.order)
+        self.universe = Universe(self.ir, order_of(protocol))
         self.signature = Signature(self.universe)
         self.formulas = Formulas(self.universe, self.signature, without)
         self.steps = Steps(self.formulas)

@@ -26,6 +26,7 @@ from model_check.prove.needs_scope import refuse_what_needs_a_scope
 from model_check.prove.obligations import IMPLICATION, Obligation, obligations_of
 from model_check.prove.processes import Task, discharge_all
 from model_check.prove.prover import Discharge, Limits
+from model_check.prove.sort_order import order_of
 from model_check.prove.switched_off import provable_part
 from spec.language import Protocol, SpecError, ir
 from spec.language.errors import nearest_or
@@ -184,16 +185,13 @@ def assumptions(protocol: type[Protocol]) -> list[str]:
 
 
 def check_provable(protocol: type[Protocol]) -> None:
-    """Raise SpecError if the protocol lacks what a proof needs: formulas that count nothing, an order of its sorts, and theorems that exist."""
+    """Raise SpecError if the protocol lacks what a proof needs: formulas that count nothing, no sort missing in its `order`, and theorems that exist."""
     refresh(protocol)
     refuse_what_needs_a_scope(protocol.ir)
     name, place = protocol.ir.name, protocol.ir.place
-    example = ", ".join(s.name for s in protocol.ir.sorts)
-    if not protocol.order:
-        raise place.error(f"{name} has no order of sorts; a proof needs one, from the highest to the lowest, such as `order = ({example},)`")
-    missing = [s.name for s in protocol.ir.sorts if s.cls not in protocol.order]
+    missing = [s.name for s in protocol.ir.sorts if s.cls not in order_of(protocol)]
     if missing:
-        raise place.error(f"`order` of {name} lacks {', '.join(missing)}; name every sort, from the highest to the lowest")
+        raise place.error(f"`order` of {name} lacks {', '.join(missing)}; name every sort, from the highest to the lowest, or leave `order` out")
     for reserved, definitions in ((DEFINED, protocol.ir.properties), (DEFINED, protocol.ir.refinements), (IMPLICATION, protocol.ir.actions)):
         for definition in definitions:
             if definition.name == reserved:
