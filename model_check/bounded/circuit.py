@@ -195,7 +195,7 @@ class Solver:
         assumption = z3.Bool(abs(assumed))
         return self._interruptibly(assumption if assumed > 0 else z3.Not(assumption))
 
-    def _interruptibly(self, assumption: z3.BoolRef) -> z3.CheckSatResult:
+    def _interruptibly(self, assumption: z3.BoolRef | list[z3.BoolRef]) -> z3.CheckSatResult:
         """Z3's answer, computed in another thread. This thread waits in Python, so it handles Ctrl-C at once."""
         with ThreadPoolExecutor(1) as pool:
             answer = pool.submit(self._solver.check, assumption)

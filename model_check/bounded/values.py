@@ -125,6 +125,10 @@ class Domains:
         """All values of a type in order, as CPython has them. Only for types with few values."""
         self.member: Callable[[Type, int], Value] = functools.cache(lambda of, number: self.constant(of, self.values(of)[number]))
         """The constant member with a number in its type's domain."""
+        self.members: Callable[[Type], list[Value]] = functools.cache(lambda of: [self.member(of, i) for i in range(self.count(of))])
+        """All constant members of a type with few values, in order."""
+        self.numbers: Callable[[Type], dict[Value, int]] = functools.cache(lambda of: {m: i for i, m in enumerate(self.members(of))})
+        """The number of each of these."""
 
     def size(self, type_: Type) -> int:
         """Number of elements of a sort, an enumeration or bool."""
@@ -443,7 +447,8 @@ class Algebra:
     def members(self, value: Value) -> list[tuple[Literal, Value]]:
         """The possible members of a set. Each has the condition that the set contains it."""
         if isinstance(value, Mask):
-            return [(literal, self.domains.member(value.of, i)) for i, literal in value.bits]
+            constants = self.domains.members(value.of)
+            return [(literal, constants[i]) for i, literal in value.bits]
         assert isinstance(value, Slots)
         return list(value.members)
 
@@ -464,6 +469,8 @@ class Algebra:
 
     def contains(self, value: Value, element: Value) -> Literal:
         """Whether an element is in a set."""
+        if isinstance(value, Mask) and (number := self.domains.numbers(value.of).get(element)) is not None:
+            return dict(value.bits).get(number, FALSE)
         return self.circuit.any_of(self.circuit.both(there, self.equal(member, element)) for there, member in self.members(value))
 
     def insert(self, value: Value, new: Value) -> Value:

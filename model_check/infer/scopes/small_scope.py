@@ -1,0 +1,33 @@
+"""One small scope with all that the search needs of it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cached_property
+
+from model_check.infer.language.predicates import Predicate
+from model_check.infer.scopes.induction import Induction
+from model_check.infer.scopes.instance import Instance
+from model_check.infer.scopes.samples import blocks_of
+from model_check.infer.scopes.walks import Walker
+from spec.language import Protocol
+
+_WALKS, _ROUNDS, _MOST_STATES = 4096, 32, 60_000
+
+
+class SmallScope:
+    """A scope's circuit, its solver, and a sample of its reachable states."""
+
+    def __init__(self, protocol: Protocol, predicates: Sequence[Predicate], seed: int) -> None:
+        self.instance = Instance(protocol, predicates)
+        self.walker = Walker(self.instance, seed)
+        states = self.instance.initial_states()
+        if len(states):
+            states = self.walker.walk(states, _WALKS, _ROUNDS)[:_MOST_STATES]
+        self.states = len(states)
+        self.blocks = list(blocks_of(self.instance, states))
+
+    @cached_property
+    def induction(self) -> Induction:
+        """The solver for counterexamples to induction."""
+        return Induction(self.instance)

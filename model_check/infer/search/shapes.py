@@ -1,0 +1,108 @@
+"""The shapes of clauses, from simple to rich. Each level of the search adds some."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import Literal
+
+from model_check.infer.language.clauses import Clause
+from model_check.infer.language.predicates import Kind, Predicate
+from model_check.infer.scopes.samples import Point, Samples
+from model_check.infer.search.generalizing import generalized
+from model_check.infer.search.plain import PlainClauses
+from model_check.infer.search.witnessed import WitnessedClauses
+from spec.language import ir
+from spec.language.types import SortType
+
+Finder = PlainClauses | WitnessedClauses
+
+
+@dataclass(frozen=True)
+class Shape:
+    """Clauses of `size` literals. One sort may have more than two variables.
+
+    They are tried from `level` on. `exists` allows the predicates of that kind; `quorum` and
+    `element` end in a witness.
+    """
+
+    level: int
+    size: int
+    conclusions: int = 1
+    variables: int = 2
+    form: Literal["plain", "exists", "quorum", "element"] = "plain"
+
+
+SHAPES = (
+    Shape(1, 1),
+    Shape(1, 2),
+    Shape(2, 2, conclusions=2),
+    Shape(1, 3),
+    Shape(1, 2, variables=3),
+    Shape(1, 3, variables=3),
+    Shape(1, 4),
+    Shape(1, 4, variables=3),
+    Shape(2, 2, form="quorum"),
+    Shape(2, 3, form="quorum"),
+    Shape(2, 4, form="quorum"),
+    Shape(2, 3, conclusions=3),
+    Shape(2, 3, variables=4),
+    Shape(2, 4, variables=4),
+    Shape(2, 3, conclusions=3, variables=3),
+    Shape(3, 2, conclusions=2, form="exists"),
+    Shape(3, 2, form="element"),
+    Shape(3, 3, conclusions=3, form="exists"),
+    Shape(3, 3, form="element"),
+    Shape(3, 5),
+    Shape(3, 5, variables=3),
+    Shape(4, 4, conclusions=4),
+    Shape(4, 4, conclusions=4, variables=3),
+    Shape(4, 4, form="element"),
+    Shape(4, 5, form="quorum"),
+    Shape(4, 5, variables=4),
+    Shape(5, 4, conclusions=4, form="exists"),
+    Shape(5, 4, conclusions=4, variables=4),
+    Shape(5, 5, conclusions=3, variables=3),
+    Shape(5, 6, conclusions=2, variables=3),
+)
+"""In the order in which they are tried."""
+LEVELS = range(1, 1 + max(shape.level for shape in SHAPES))
+
+
+class Separator:
+    """Finds the simplest clause of a level that tells a state from the samples."""
+
+    def __init__(
+        self, spec: ir.ProtocolIR, predicates: Sequence[Predicate], samples: Samples, level: int
+    ) -> None:
+        self.predicates, self.samples = predicates, samples
+        self.level = level
+        self.shapes = [shape for shape in SHAPES if shape.level <= level]
+        about_state = [p for p in predicates if p.kind != Kind.ORDER]
+        self.sorts = [s for s in spec.sorts if any(s in p.sorts for p in about_state)]
+        self.voters = ir.sorts_with_quorums(spec)
+        self._finders = functools.cache(lambda *key: list(self._make(*key)))
+
+    def separate(self, state: Point, chains: bool) -> Clause | None:
+        """A clause that is false in the state and true in all samples. None if there is none."""
+        for shape in self.shapes:
+            for finder in self._finders(shape.form, shape.variables, chains):
+                if found := finder.separate(state, shape.size, shape.conclusions):
+                    return generalized(found, self.samples)
+        return None
+
+    def _make(self, form: str, variables: int, chains: bool) -> Iterator[Finder]:
+        two = dict.fromkeys(self.sorts, 2)
+        if form in ("plain", "exists"):
+            used = [p for p in self.predicates if form == "exists" or p.kind != Kind.EXISTS]
+            used = [p for p in used if chains or p.kind != Kind.CHAIN]
+            for counts in [two] if variables == 2 else [two | {s: variables} for s in self.sorts]:
+                yield PlainClauses(used, counts, self.samples)
+            return
+        for sort in self.sorts:
+            if form == "element" or sort.name in self.voters:
+                yield self._witnessed(two | {sort: 1}, sort, form == "quorum")
+
+    def _witnessed(self, counts: dict[SortType, int], sort: SortType, quorum: bool) -> Finder:
+        return WitnessedClauses(self.predicates, counts, self.samples, sort, quorum)
