@@ -94,7 +94,7 @@ def suggest(protocol: type[Protocol], candidates: type[Protocol] | None = None, 
     small = extended()
     states, all_states = explore(small, _STATES)
     true_there = _true_on(small, offered, states, generated)
-    search = _Houdini(extended, wanted | {p.name for p in true_there}, frozenset(generated), limits)
+    search = Houdini(extended, wanted | {p.name for p in true_there}, frozenset(generated), limits)
     search.run()
     used = search.used_with_values(wanted)
     open_after = tuple(sorted((wanted | {DEFINED}) - search.alive))
@@ -203,7 +203,7 @@ def _true_on(protocol: Protocol, offered: Sequence[ir.Property], states: Sequenc
 # --- For any cluster size
 
 
-class _Houdini(Prover):
+class Houdini(Prover):
     """Drops candidates that are not preserved, until the rest is inductive."""
 
     def __init__(self, protocol: type[Protocol], names: set[str], generated: frozenset[str], limits: Limits) -> None:

@@ -11,6 +11,7 @@ from spec.language.types import EnumType, RecordType, SetType, SortType, Type
 
 _CHOICE, _OR, _AND, _NOT, _COMPARISON, _OPERATION, _ATOM = range(7)
 """How tightly an expression binds."""
+CONJUNCT = _AND
 
 
 class UnwritableError(Exception):
@@ -39,7 +40,7 @@ class Writer:
         found = self._text(expr)
         return found.text if found.binding >= at_least else f"({found.text})"
 
-    def generator(self, binders: tuple[ir.Binder, ...], body: ir.Expr) -> list[str]:
+    def generator(self, binders: tuple[ir.Binder, ...], body: ir.Expr, at_least: int = _CHOICE) -> list[str]:
         """The parts of a generator: its body, then each `for` and each `if`."""
         inner, parts = self, []
         for binder in binders:
@@ -47,11 +48,11 @@ class Writer:
             inner = inner.binding(binder.name, binder.type)
             parts.append(f"for {inner.names[binder.name].text} in {domain}")
             parts += [f"if {inner.write(condition, _OR)}" for condition in binder.filters]
-        return [inner.write(body), *parts]
+        return [inner.write(body, at_least), *parts]
 
     def binding(self, name: str, type_: Type) -> Writer:
         """The writer for the places where a name is bound. It picks a short, unused one."""
-        wanted = [] if name.startswith("$") else [name]
+        wanted = [name] if name.isalpha() and len(name) == 1 else []
         short = next(n for n in itertools.chain(wanted, _names(type_)) if n not in self.taken)
         return replace(self, names={**self.names, name: _Text(short)}, taken=self.taken | {short})
 

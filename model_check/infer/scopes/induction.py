@@ -18,7 +18,7 @@ from model_check.infer.language.clauses import Clause, Literal, Variable, Witnes
 from model_check.infer.scopes.instance import Instance
 from model_check.infer.scopes.lanes import Bits
 from model_check.prove.definedness import DEFINED
-from spec.language import Protocol, ir
+from spec.language import ir
 
 Goal: TypeAlias = str | Clause
 """What must be shown: a clause, or by its name a property, a mapping or `defined`."""
@@ -39,10 +39,10 @@ class Preserved:
     support: tuple[Goal, ...]
 
 
-def goals_of(protocol: Protocol) -> list[str]:
+def goals_of(protocol: ir.ProtocolIR) -> list[str]:
     """The names of all that a proof of the spec must show."""
-    names = [p.name for p in protocol.ir.safety_properties]
-    return [*names, *(mapping.name for mapping in protocol.ir.refinements), DEFINED]
+    names = [p.name for p in protocol.safety_properties]
+    return [*names, *(mapping.name for mapping in protocol.refinements), DEFINED]
 
 
 class _CoreSolver(Solver):

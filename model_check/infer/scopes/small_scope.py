@@ -26,6 +26,7 @@ class SmallScope:
             states = self.walker.walk(states, _WALKS, _ROUNDS)[:_MOST_STATES]
         self.states = len(states)
         self.blocks = list(blocks_of(self.instance, states))
+        self.is_violated = any(block.violates_an_invariant for block in self.blocks)
 
     @cached_property
     def induction(self) -> Induction:

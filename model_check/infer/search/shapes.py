@@ -77,26 +77,24 @@ class Separator:
         self, spec: ir.ProtocolIR, predicates: Sequence[Predicate], samples: Samples, level: int
     ) -> None:
         self.predicates, self.samples = predicates, samples
-        self.level = level
         self.shapes = [shape for shape in SHAPES if shape.level <= level]
         about_state = [p for p in predicates if p.kind != Kind.ORDER]
         self.sorts = [s for s in spec.sorts if any(s in p.sorts for p in about_state)]
         self.voters = ir.sorts_with_quorums(spec)
         self._finders = functools.cache(lambda *key: list(self._make(*key)))
 
-    def separate(self, state: Point, chains: bool) -> Clause | None:
+    def separate(self, state: Point) -> Clause | None:
         """A clause that is false in the state and true in all samples. None if there is none."""
         for shape in self.shapes:
-            for finder in self._finders(shape.form, shape.variables, chains):
+            for finder in self._finders(shape.form, shape.variables):
                 if found := finder.separate(state, shape.size, shape.conclusions):
                     return generalized(found, self.samples)
         return None
 
-    def _make(self, form: str, variables: int, chains: bool) -> Iterator[Finder]:
+    def _make(self, form: str, variables: int) -> Iterator[Finder]:
         two = dict.fromkeys(self.sorts, 2)
         if form in ("plain", "exists"):
             used = [p for p in self.predicates if form == "exists" or p.kind != Kind.EXISTS]
-            used = [p for p in used if chains or p.kind != Kind.CHAIN]
             for counts in [two] if variables == 2 else [two | {s: variables} for s in self.sorts]:
                 yield PlainClauses(used, counts, self.samples)
             return

@@ -1,0 +1,207 @@
+"""Finds the lemmas of a proof: searches level by level, and lets the prover confirm."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, replace
+
+from model_check.explore.cross_check import Claim, CrossCheck, cross_check, small_scopes
+from model_check.infer.confirming import confirm, proved_names
+from model_check.infer.language.phrases import predicates_of_text
+from model_check.infer.language.predicates import Kind, Predicate, predicates_of_types
+from model_check.infer.language.text import UnwritableError, Writer
+from model_check.infer.lemmas import Draft, draft_of
+from model_check.infer.scopes.induction import goals_of
+from model_check.infer.scopes.sizes import first_scopes, larger_scopes
+from model_check.infer.scopes.small_scope import SmallScope
+from model_check.infer.search.argument import Argument
+from model_check.infer.search.shapes import LEVELS
+from model_check.infer.search.simplifying import inductive_part, simplified
+from model_check.infer.search.strengthening import Strengthening
+from model_check.prove.definedness import DEFINED
+from model_check.prove.obligations import Encoding
+from model_check.prove.proof import Proof, check_provable
+from model_check.prove.prover import Limits
+from model_check.prove.switched_off import provable_part
+from spec.language import Protocol, SpecError, ir
+
+MAX_SECONDS = 300.0
+
+
+@dataclass(frozen=True)
+class Inference:
+    """The result of a search for lemmas.
+
+    Attributes:
+        draft: The lemmas. If the search gave up: those that are proved all the same.
+        proof: The prover's result for the spec with these lemmas, if it has no open obligation.
+        open: Without such a proof, the properties and mappings that are not proved.
+        stopped: Without such a proof, why the search gave up.
+        cross_check: CPython's search for a violation, if it found one.
+        states: The reachable states in which clauses were tested.
+    """
+
+    draft: Draft
+    proof: Proof | None = None
+    open: tuple[str, ...] = ()
+    stopped: str = ""
+    cross_check: CrossCheck | None = None
+    tested: int = 0
+    states: int = 0
+    scopes: int = 0
+    seconds: float = 0.0
+
+    @property
+    def verdict(self) -> str:
+        """`proved`, `not_proved`, `violated` or `inconclusive`, as for a `Proof`."""
+        if self.cross_check is not None:
+            return "violated"
+        return "not_proved" if self.proof is None else self.proof.verdict
+
+
+class _GiveUpError(Exception):
+    """The search ends without a proof, for the given reason."""
+
+
+def infer(
+    protocol: type[Protocol],
+    candidates: type[Protocol] | None = None,
+    *,
+    limits: Limits = Limits(),
+    max_seconds: float = MAX_SECONDS,
+    progress: Callable[[str], None] = lambda _: None,
+) -> Inference:
+    """Search for lemmas with which the prover proves a spec.
+
+    The further invariants and lemmas of `candidates`, a subclass, are tried first. After
+    `max_seconds`, or at Ctrl-C, the search ends with what it can prove so far.
+    Raises SpecError for a spec that has no unbounded form.
+    """
+    began = time.perf_counter()
+    part = provable_part(lambda: protocol)
+    check_provable(part)
+    encoding = Encoding(part)
+    for action in part.ir.actions:
+        encoding.paths(action.name)  # refuses what has no unbounded form, before the search
+    search = _Search(protocol, limits, began + max_seconds, progress)
+    try:
+        found = search.run(list(_predicates(part, candidates)))
+    except _GiveUpError as reason:
+        found = search.partial(str(reason))
+    except KeyboardInterrupt:
+        found = search.partial("interrupted")
+    return replace(
+        found,
+        tested=sum(level.tested for level in search.levels),
+        states=sum(scope.states for scope in search.scopes),
+        scopes=len(search.scopes),
+        seconds=time.perf_counter() - began,
+    )
+
+
+def _predicates(spec: type[Protocol], candidates: type[Protocol] | None) -> Iterator[Predicate]:
+    """The predicates that can be written as text, preferred ones first."""
+    own = {p.name for p in spec.ir.properties}
+    offered = () if candidates is None else candidates.ir.of_kind("invariant")
+    found = [Predicate((), p.body, Kind.GUESS) for p in offered if p.name not in own]
+    found += [*predicates_of_types(spec.ir), *predicates_of_text(spec.ir)]
+    for predicate in sorted(found, key=lambda each: each.kind):
+        writer = Writer(spec)
+        for number, sort in enumerate(predicate.sorts):
+            writer = writer.binding(f"${number}", sort)
+        with suppress(UnwritableError):
+            writer.write(predicate.body)
+            yield predicate
+
+
+class _Search:
+    """One search, with what it has found so far."""
+
+    def __init__(
+        self, spec: type[Protocol], limits: Limits, deadline: float, show: Callable[[str], None]
+    ) -> None:
+        self.spec, self.limits, self.deadline, self.show = spec, limits, deadline, show
+        self.part = provable_part(lambda: spec)
+        self.scopes: list[SmallScope] = []
+        self.levels: list[Strengthening] = []
+        self._undecided = ""
+
+    def run(self, predicates: list[Predicate]) -> Inference:
+        """The proof, or a violation. Raises _GiveUpError if there is neither."""
+        first, larger = first_scopes(self.part), larger_scopes(self.part)
+        if not first:
+            return self._without_a_search()
+        self._sample(first, predicates)
+        for level in LEVELS:
+            while argument := self._strengthen(predicates, level):
+                self.show("proving the lemmas for any size")
+                draft = draft_of(self.spec, argument.lemmas())
+                draft, proof = confirm(draft, self.limits, self._tick)
+                if not proof.open:
+                    return Inference(draft, proof)
+                self._undecided = "the prover rejects the lemmas that fit all small scopes"
+                if not larger:
+                    break
+                self._sample(larger, predicates)
+                larger = []
+        raise _GiveUpError(self._undecided or "no clause of the search's shapes completes it")
+
+    def partial(self, reason: str) -> Inference:
+        """A violation if CPython finds one. Else the lemmas and properties that can be proved."""
+        self.show("proving what was found")
+        goals = [name for name in goals_of(self.part.ir) if name != DEFINED]
+        with suppress(SpecError):
+            searched = cross_check(self._suspects(), Claim(goals), seed=self.limits.seed)
+            if searched.refutation is not None:
+                return Inference(Draft(self.spec), cross_check=searched)
+        if not self.levels:
+            return Inference(Draft(self.spec), open=tuple(goals), stopped=reason)
+        parts = [inductive_part(level.argument) for level in self.levels[-2:]]
+        best = max(parts, key=lambda part: len(part.goals))
+        draft = draft_of(self.spec, best.lemmas())
+        names = {goal for goal in best.goals if isinstance(goal, str)} - {DEFINED}
+        proved = proved_names(draft, names | {lemma.name for lemma in draft.lemmas}, self.limits)
+        draft = replace(draft, lemmas=tuple(x for x in draft.lemmas if x.name in proved))
+        still_open = tuple(name for name in goals if name not in proved) or (DEFINED,)
+        return Inference(draft, open=still_open, stopped=reason)
+
+    def _suspects(self) -> list[Protocol]:
+        violated = [scope.instance.protocol for scope in self.scopes if scope.is_violated]
+        return violated[:1] or small_scopes(self.part)
+
+    def _without_a_search(self) -> Inference:
+        draft, proof = confirm(Draft(self.spec), self.limits, self._tick)
+        if proof.open:
+            raise _GiveUpError("a set has too many possible members for the search")
+        return Inference(draft, proof)
+
+    def _sample(self, protocols: list[Protocol], predicates: list[Predicate]) -> None:
+        for protocol in protocols:
+            self._tick()
+            sizes = " ".join(f"{name}={size}" for name, size in protocol.scope.sizes.items())
+            self.show(f"sampling states of {sizes}")
+            self.scopes.append(SmallScope(protocol, predicates, self.limits.seed))
+            if self.scopes[-1].is_violated:
+                system = " if one node is a quorum" if protocol.quorum_systems else ""
+                raise _GiveUpError(f"a property is false in a reachable state of {sizes}{system}")
+        if not any(scope.states for scope in self.scopes):
+            raise _GiveUpError("no small scope has an initial state")
+
+    def _strengthen(self, predicates: list[Predicate], level: int) -> Argument | None:
+        def tick() -> None:
+            self._tick()
+            found = len(self.levels[-1].argument.candidates)
+            self.show(f"looking for lemmas, level {level} of {len(LEVELS)}: {found} candidates")
+
+        search = Strengthening(list(self.scopes), predicates, level, self.limits.seed, tick)
+        self.levels.append(search)
+        return simplified(search.argument, self._is_late) if search.run() else None
+
+    def _is_late(self) -> bool:
+        return time.perf_counter() > self.deadline
+
+    def _tick(self) -> None:
+        if self._is_late():
+            raise _GiveUpError("the time is up; allow more with --max-time")

@@ -1,0 +1,134 @@
+"""Writes clauses as the `@lemma` methods that a user pastes, and loads them as a proof."""
+
+from __future__ import annotations
+
+import itertools
+import re
+import tempfile
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from model_check.behaviour.specs import find_protocol
+from model_check.infer.language.clauses import Clause
+from model_check.infer.language.reading import readable
+from model_check.infer.language.text import CONJUNCT, Writer
+from spec.language import Protocol, ir
+
+_WIDTH = 79
+_MOST_CONCLUSIONS = 3
+_modules = itertools.count()
+
+
+@dataclass(frozen=True)
+class Lemma:
+    """A lemma that was found: its name, and the expression that it returns."""
+
+    name: str
+    text: str
+
+    @property
+    def method(self) -> str:
+        """The method, indented for the body of a class."""
+        head = f'    @lemma("found")\n    def {self.name}(self) -> bool:\n'
+        line = f"        return {self.text}"
+        if len(line) <= _WIDTH:
+            return f"{head}{line}\n"
+        is_generator = self.text.startswith("all(") and not _breaks(self.text, 0)
+        opening, inner = ("all(", self.text[4:-1]) if is_generator else ("(", self.text)
+        lines = "".join(f"{each}\n" for each in _wrapped(inner, " " * 12))
+        return f"{head}        return {opening}\n{lines}        )\n"
+
+
+@dataclass(frozen=True)
+class Draft:
+    """Lemmas for a spec, with what their text needs."""
+
+    spec: type[Protocol]
+    lemmas: tuple[Lemma, ...] = ()
+    classes: tuple[type, ...] = ()
+    """The sorts, enumerations and records that the lemmas name."""
+    functions: tuple[str, ...] = ()
+    """The names that they take from `ionian`."""
+    order: tuple[type, ...] = ()
+    """An order of sorts, if the proof needs another one than the default."""
+
+    @property
+    def body(self) -> str:
+        """The text for the body of the spec's class, or of a subclass."""
+        names = ", ".join(sort.__name__ for sort in self.order)
+        order = [f"    order = ({names})\n"] if self.order else []
+        return "\n".join([*order, *(lemma.method for lemma in self.lemmas)])
+
+    def load(self) -> type[Protocol]:
+        """A subclass of the spec with this very text. The spec itself if there is none."""
+        if not self.body:
+            return self.spec
+        named = dict.fromkeys((self.spec, *self.classes, *self.order))
+        lines = [f"from spec.language import {', '.join(self.functions)}"]
+        lines += [f"from {cls.__module__} import {cls.__name__}" for cls in named]
+        lines += [f"class WithLemmas({self.spec.__name__}):", self.body]
+        with tempfile.TemporaryDirectory() as folder:
+            path = Path(folder) / f"found_lemmas_{next(_modules)}.py"
+            path.write_text("\n".join(lines), encoding="utf-8")
+            return find_protocol(f"{path}:WithLemmas")
+
+
+def draft_of(spec: type[Protocol], clauses: Sequence[Clause]) -> Draft:
+    """The clauses as lemmas, simple ones first. Clauses with the same premises share a lemma."""
+    writer = Writer(spec)
+    groups: dict[str, list[ir.Expr]] = {}
+    for clause in sorted(clauses, key=lambda each: each.cost):
+        expr = readable(clause)
+        groups.setdefault(_parts(writer, expr, 0)[1], []).append(expr)
+    taken = {*dir(spec), *(variable.name for variable in spec.ir.variables)}
+    lemmas = []
+    for loops, exprs in groups.items():
+        for start in range(0, len(exprs), _MOST_CONCLUSIONS):
+            joint = exprs[start : start + _MOST_CONCLUSIONS]
+            binding = CONJUNCT if len(joint) > 1 else 0
+            claim = " and ".join(_parts(writer, expr, binding)[0] for expr in joint)
+            name = _name(joint, taken)
+            taken.add(name)
+            lemmas.append(Lemma(name, f"all({claim} {loops})" if loops else claim))
+    functions = tuple(sorted({"lemma", *writer.functions}))
+    return Draft(spec, tuple(lemmas), tuple(writer.classes.values()), functions)
+
+
+def _parts(writer: Writer, expr: ir.Expr, binding: int) -> list[str]:
+    """The text of the conclusion, and that of the loops around it."""
+    if isinstance(expr, ir.Quantifier) and expr.operator == "all":
+        body, *loops = writer.generator(expr.binders, expr.body, binding)
+        return [body, " ".join(loops)]
+    return [writer.write(expr, binding), ""]
+
+
+def _name(exprs: Sequence[ir.Expr], taken: set[str]) -> str:
+    """A new name after the first variables that a lemma reads."""
+    nodes = [node for expr in exprs for node in reversed(ir.walk(expr))]
+    read = list(dict.fromkeys(node.variable for node in nodes if isinstance(node, ir.Read)))
+    name = f"about_{'_and_'.join(read[:2]) or 'sorts'}"
+    numbered = (f"{name}_{number}" for number in itertools.count(2))
+    return next(each for each in itertools.chain([name], numbered) if each not in taken)
+
+
+def _breaks(text: str, depth: int, words: str = "for|if|or|and") -> list[int]:
+    """The places of some keywords within so many brackets."""
+    depths = list(itertools.accumulate((c in "([{") - (c in ")]}") for c in text))
+    return [m.start() for m in re.finditer(f" ({words}) ", text) if depths[m.start()] == depth]
+
+
+def _wrapped(text: str, indent: str) -> list[str]:
+    """Lines for a text within brackets. It breaks before its outermost, weakest keywords."""
+    if len(indent + text) <= _WIDTH:
+        return [indent + text]
+    for words in ("for|if", "or", "and"):
+        if places := _breaks(text, 0, words):
+            parts = [text[a:b].strip() for a, b in itertools.pairwise([0, *places, len(text)])]
+            return [line for part in parts for line in _wrapped(part, indent)]
+    if text.endswith(")") and _breaks(text, 1):
+        depths = list(itertools.accumulate((c == "(") - (c == ")") for c in text[:-1]))
+        opening = max((i for i, depth in enumerate(depths) if depth == 0), default=-1) + 2
+        inside = _wrapped(text[opening:-1], indent + "    ")
+        return [indent + text[:opening], *inside, indent + ")"]
+    return [indent + text]
