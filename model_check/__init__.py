@@ -1,6 +1,7 @@
 """The engines, one folder for each question that the command line answers.
 
 - `prove`: is the protocol safe for any cluster size?
+- `infer`: which lemmas does such a proof need?
 - `bounded`: is there a violation within N steps? Are the invariants inductive in a small cluster?
 - `explore`: which states can a small cluster reach, and does a property fail in one?
 - `traces`: did an implementation follow the rules of Raft?
@@ -9,8 +10,8 @@
 - `behaviour`: what they share.
 - `native.py`, `linearizability.py`: the former names of two folders.
 
-`prove` uses `bounded`, `bounded` uses `explore`, and all but `histories` use `behaviour`. Engines know `spec`, but neither
-`proofs` nor `impl`.
+`infer` uses `prove`, `prove` uses `bounded`, `bounded` uses `explore`, and all but `histories` use `behaviour`. Engines know
+`spec`, but neither `proofs` nor `impl`.
 
 Tests compare the engines on the shipped protocols and on random ones: same enabled actions, same successors, same counts. Where
 two differ, CPython is right. An engine reads the IR and never decides by a place in the source, because an engine that knows

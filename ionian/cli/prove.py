@@ -11,14 +11,13 @@ import click
 
 from ionian.cli.common import byte_size, stats_option
 from ionian.cli.files import json_option, output_option, write_json
+from ionian.cli.suggesting import suggest_lemmas
 from ionian.former.options import resume_option, smt_option
 from ionian.report.check import console
-from ionian.report.proof import print_proof, print_suggestion
+from ionian.report.proof import print_proof
 from ionian.report.why import print_why
 from model_check.behaviour.progress import live_line
-from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.prove.houdini import suggest
 from model_check.prove.proof import Proof, Selection
 from model_check.prove.proof import prove as run_proof
 from model_check.prove.prover import Discharge, Limits
@@ -45,8 +44,9 @@ from spec.former_names import present_name
 @click.option("--max-memory", callback=byte_size, metavar="SIZE", help="Memory of all solvers together, e.g. 4GB.")
 @stats_option
 @output_option("--graph", "graph_file", help_text="Draw the graph of lemmas: .svg.")
-@click.option("--suggest", "suggesting", is_flag=True, help="Search for missing lemmas instead of proving.")
+@click.option("--suggest", "suggesting", is_flag=True, help="Search for the missing lemmas, print them, and prove the spec with them.")
 @click.option("--candidates", metavar="FILE", help="With --suggest: also try the lemmas of path/to/file.py:ClassName, a class that extends SPEC's.")
+@click.option("--max-time", type=click.FloatRange(min=0, min_open=True), metavar="SECONDS", help="With --suggest: end the search then (default: 300).")
 @json_option
 @resume_option
 @smt_option
@@ -65,6 +65,7 @@ def prove(
     graph_file: Path | None,
     suggesting: bool,
     candidates: str | None,
+    max_time: float | None,
     json_file: Path | None,
     smt_folder: Path | None,
 ) -> int:
@@ -80,6 +81,8 @@ def prove(
     """
     if candidates is not None and not suggesting:
         raise click.UsageError("--candidates needs --suggest")
+    if max_time is not None and not suggesting:
+        raise click.UsageError("--max-time needs --suggest; --timeout limits each query of a proof")
     if why is not None:
         others = {"--lemma": lemmas, "--action": actions, "--without": without, "--graph": graph_file, "--smt": smt_folder, "--suggest": suggesting}
         if given := [name for name, value in others.items() if value]:
@@ -89,10 +92,7 @@ def prove(
         narrower = {"--lemma": lemmas, "--action": actions, "--without": without, "--graph": graph_file, "--json": json_file, "--smt": smt_folder}
         if given := [name for name, value in narrower.items() if value]:
             raise click.UsageError(f"--suggest looks at the whole proof, with all rules, and only prints its result; leave out {' and '.join(given)}")
-        with live_line(console(stderr=True), "looking for lemmas"):
-            suggestion = suggest(find_proof(spec), None if candidates is None else find_protocol(candidates), limits=Limits(timeout, seed))
-        print_suggestion(console(), suggestion)
-        return EXIT_STATUS[suggestion.verdict]
+        return suggest_lemmas(spec, candidates, Limits(timeout, seed, max_memory), max_time, stats)
     load = functools.partial(find_proof, spec)
     lemmas = tuple(present_name(name, [p.name for p in load().ir.properties]) for name in lemmas)
     workers = jobs or os.cpu_count() or 1

@@ -12,7 +12,7 @@ Modules:
 - `check.py`: `check`, `refine`, `simulate`, and what all reports share.
 - `thorough.py`: `check --thorough`, and the rules that a scope cannot test.
 - `bounded.py`, `proof.py`, `cross_check.py`: `bmc` and `induct`, `prove`, and what CPython searched for them.
-- `why.py`: `prove --why`.
+- `why.py`, `inference.py`: `prove --why`, `prove --suggest`.
 - `conformance.py`, `traces.py`, `histories.py`, `latency.py`: `refine impl`, `trace validate`, `linearize`, `latency`.
 - `lanes.py`, `style.css`: how lanes look.
 - `page.py`, `recording.py`: the page of a trace, and the run of an implementation on it.

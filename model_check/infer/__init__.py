@@ -1,0 +1,24 @@
+"""Finds the lemmas of a proof: `prove --suggest`.
+
+The search works in a few small scopes, where every question has a quick answer:
+
+1. Random walks sample reachable states. A lemma must be true in all of them.
+2. A SAT solver finds a counterexample to induction for a property, or for a lemma that it needs.
+3. The simplest clause that is true in the samples and false in that state becomes a candidate.
+4. When no counterexample is left, lemmas are removed as long as the others can replace them.
+
+If the clauses of one level cannot give a proof, the next level has richer ones. The ideas come
+from IC3, endive (Schultz et al., 2022), DuoAI (Yao et al., 2022) and IC3PO (Goel and Sakallah,
+2021). No shape of clause knows a protocol.
+
+The ordinary prover then judges the very text that the user sees. So a fault of the search can
+cost a proof, but cannot make one. Seeds and orders are fixed, and only a time limit looks at
+the clock.
+
+- `inference.py`: `infer` and its result.
+- `confirming.py`: the prover's part.
+- `lemmas.py`: the text to paste.
+- `search/`: steps 2 to 4.
+- `scopes/`: states, samples and counterexamples of one scope.
+- `language/`: predicates and clauses.
+"""

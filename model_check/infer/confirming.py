@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from model_check.infer.lemmas import Draft
 from model_check.prove.houdini import Houdini
+from model_check.prove.ledger import read_ledger
 from model_check.prove.obligations import obligations_of
 from model_check.prove.proof import Proof, Selection, search_small_scopes
 from model_check.prove.prover import Discharge, Limits, Prover
@@ -20,18 +21,18 @@ _OTHER_ORDERS = 5
 _SECONDS_FOR_A_PART = 2.0
 
 
-def proof_of(draft: Draft, limits: Limits, tick: Callable[[], None]) -> Proof:
+def proof_of(draft: Draft, limits: Limits) -> Proof:
     """The proof as `ionian prove` makes it, up to the first open obligation."""
     began = time.perf_counter()
     spec = provable_part(draft.load)
     prover = Prover(spec, frozenset(), limits)
+    hints = read_ledger(spec)
     outcomes: list[Discharge] = []
     for obligation in obligations_of(spec):
         if outcomes and not outcomes[-1].discharged:
             outcomes.append(Discharge(obligation, "not tried"))
             continue
-        tick()
-        outcomes.append(prover.discharge(obligation))
+        outcomes.append(prover.discharge(obligation, hints.get(obligation)))
     seconds = time.perf_counter() - began
     proof = Proof(spec, tuple(outcomes), Selection(), frozenset(), limits, seconds)
     if proof.open:
@@ -42,12 +43,13 @@ def proof_of(draft: Draft, limits: Limits, tick: Callable[[], None]) -> Proof:
 
 def confirm(draft: Draft, limits: Limits, tick: Callable[[], None]) -> tuple[Draft, Proof]:
     """The draft and its proof. If the solver is undecided, other orders of sorts get a try."""
-    proof = proof_of(draft, limits, tick)
+    proof = proof_of(draft, limits)
     if not proof.open or proof.open[0].result != "unknown":
         return draft, proof
     for other in _in_other_orders(draft):
+        tick()
         try:
-            again = proof_of(other, replace(limits, timeout=limits.timeout / 4), tick)
+            again = proof_of(other, replace(limits, timeout=limits.timeout / 4))
         except SpecError:
             continue  # a sequence does not fit this order
         if not again.open:

@@ -25,7 +25,7 @@ from model_check.prove.obligations import Encoding
 from model_check.prove.proof import Proof, check_provable
 from model_check.prove.prover import Limits
 from model_check.prove.switched_off import provable_part
-from spec.language import Protocol, SpecError, ir
+from spec.language import Protocol, SpecError
 
 MAX_SECONDS = 300.0
 
@@ -99,6 +99,13 @@ def infer(
         scopes=len(search.scopes),
         seconds=time.perf_counter() - began,
     )
+
+
+def is_searchable(protocol: type[Protocol]) -> bool:
+    """Whether the sets of a spec are small enough for the search."""
+    part = provable_part(lambda: protocol)
+    check_provable(part)
+    return bool(first_scopes(part))
 
 
 def _predicates(spec: type[Protocol], candidates: type[Protocol] | None) -> Iterator[Predicate]:

@@ -67,11 +67,12 @@ class Draft:
         named = dict.fromkeys((self.spec, *self.classes, *self.order))
         lines = [f"from spec.language import {', '.join(self.functions)}"]
         lines += [f"from {cls.__module__} import {cls.__name__}" for cls in named]
-        lines += [f"class WithLemmas({self.spec.__name__}):", self.body]
+        name = f"{self.spec.__name__}WithLemmas"
+        lines += [f"class {name}({self.spec.__name__}):", self.body]
         with tempfile.TemporaryDirectory() as folder:
             path = Path(folder) / f"found_lemmas_{next(_modules)}.py"
             path.write_text("\n".join(lines), encoding="utf-8")
-            return find_protocol(f"{path}:WithLemmas")
+            return find_protocol(f"{path}:{name}")
 
 
 def draft_of(spec: type[Protocol], clauses: Sequence[Clause]) -> Draft:

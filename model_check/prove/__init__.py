@@ -40,7 +40,7 @@ depend on earlier queries or on the number of processes. Time limits are counted
 the machine's load does not matter either. Only the search for finite models is limited by the clock. What it finds depends
 neither on the order of queries nor on the number of processes.
 
-`houdini.py` suggests lemmas: it keeps the largest set of candidates that is inductive.
+`houdini.py` keeps the largest set of candidates that is inductive. It serves `--candidates`, and specs that are too large for `infer/`.
 
 Also in this folder:
 

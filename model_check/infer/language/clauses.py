@@ -104,4 +104,6 @@ class Clause:
 def _cost(literal: Literal | Witness) -> int:
     if isinstance(literal, Witness):
         return 6 + 4 * len(literal.parts)
-    return {Kind.QUORUM: 6, Kind.PHRASE: 7, Kind.EXISTS: 8, Kind.CHAIN: 9}.get(literal.predicate.kind, 4)
+    return {Kind.QUORUM: 6, Kind.PHRASE: 7, Kind.EXISTS: 8, Kind.CHAIN: 9}.get(
+        literal.predicate.kind, 4
+    )

@@ -6,6 +6,7 @@ fields take the place of variables.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from model_check.infer.language.clauses import Clause, Literal, Witness
@@ -17,6 +18,7 @@ from model_check.infer.language.formulas import (
     negated,
     over_sort,
     quantified,
+    split,
     substituted,
 )
 from model_check.infer.language.predicates import Kind
@@ -30,12 +32,23 @@ def readable(clause: Clause) -> ir.Expr:
         return joined("or", [literal.expr for literal in clause.literals])
     conclusions = [literal for literal in clause.literals if _concludes(literal)]
     conclusions = conclusions or [max(reversed(clause.literals), key=_fitness_to_conclude)]
-    premises = [negated(x.expr) for x in clause.literals if x not in conclusions]
+    denied = [x.expr for x in clause.literals if x not in conclusions]
+    premises = [part for expr in denied for part in split("and", negated(expr))]
     loops = _Loops({variable.expr.name: variable.expr for variable in clause.variables})
     for premise in sorted(premises, key=lambda each: not isinstance(each, ir.Member)):
         loops.assume(premise)
-    conclusion = loops.bound(joined("or", [literal.expr for literal in conclusions]))
+    conclusion = joined("or", [literal.expr for literal in conclusions])
+    conclusion = loops.bound(_as_emptiness(conclusion, loops.unbound))
     return quantified("all", loops.binders, conclusion)
+
+
+def _as_emptiness(conclusion: ir.Expr, unbound: Mapping[str, ir.Name]) -> ir.Expr:
+    """`x not in s` for every x is `s == Set()`."""
+    match conclusion:
+        case ir.Not(operand=ir.Member(element=ir.Name(name=name), set=members)):
+            if name in unbound and name not in names_in(members):
+                return compare(members, "==", ir.SetExpr(type=members.type, elements=()))
+    return conclusion
 
 
 def _concludes(literal: Literal | Witness) -> bool:
@@ -52,6 +65,10 @@ def _fitness_to_conclude(literal: Literal | Witness) -> int:
     if isinstance(expr, ir.Compare) and expr.operator == "==":
         return 3
     return {Kind.COMPARISON: 2, Kind.ORDER: 1}.get(literal.predicate.kind, 0)
+
+
+def _is_pattern(expr: ir.Expr) -> bool:
+    return all(isinstance(n, (ir.Name, ir.Const, ir.Some, ir.RecordExpr)) for n in ir.walk(expr))
 
 
 @dataclass
@@ -81,6 +98,15 @@ class _Loops:
                 member = ir.Name(type=element.type, name=f"$member{len(self.binders)}")
                 self.binders.append(ir.Binder(member.name, member.type, ir.SetDomain(members)))
                 self._match(member, element)
+                return
+        if isinstance(premise, ir.Compare) and premise.operator == "==":
+            value = self.bound(premise.left)
+            if (
+                self.binders
+                and _is_pattern(premise.right)
+                and self.unbound.keys() & names_in(premise.right)
+            ):
+                self._match(value, premise.right)
                 return
         self._filter(premise)
 

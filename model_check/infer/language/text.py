@@ -40,7 +40,9 @@ class Writer:
         found = self._text(expr)
         return found.text if found.binding >= at_least else f"({found.text})"
 
-    def generator(self, binders: tuple[ir.Binder, ...], body: ir.Expr, at_least: int = _CHOICE) -> list[str]:
+    def generator(
+        self, binders: tuple[ir.Binder, ...], body: ir.Expr, at_least: int = _CHOICE
+    ) -> list[str]:
         """The parts of a generator: its body, then each `for` and each `if`."""
         inner, parts = self, []
         for binder in binders:

@@ -75,7 +75,9 @@ def _members(spec: type[Protocol], sizes: Sizes) -> int:
     return max((domains.count(t.of) for t in types if isinstance(t, SetType)), default=0)
 
 
-def _fitting(spec: type[Protocol], wanted: list[Sizes], quorums: Systems | None = None) -> Iterator[Protocol]:
+def _fitting(
+    spec: type[Protocol], wanted: list[Sizes], quorums: Systems | None = None
+) -> Iterator[Protocol]:
     for number, sizes in enumerate(wanted):
         if sizes not in wanted[:number] and _members(spec, sizes) <= MOST_MEMBERS:
             yield _at(spec, sizes, quorums)

@@ -29,7 +29,9 @@ def _splits(clause: Clause) -> Iterator[Clause]:
     """The clause with a new variable in some of the places of an old one."""
     plain = {i: x for i, x in enumerate(clause.literals) if isinstance(x, Literal)}
     for variable in clause.variables:
-        uses = [(i, n) for i, x in plain.items() for n, v in enumerate(x.arguments) if v == variable]
+        uses = [
+            (i, n) for i, x in plain.items() for n, v in enumerate(x.arguments) if v == variable
+        ]
         new = Variable(variable.sort, _FIRST_NEW + len(clause.variables))
         for count in range(1, min(len(uses), _MOST_USES)):
             for moved in itertools.combinations(uses[1:_MOST_USES], count):
@@ -38,5 +40,7 @@ def _splits(clause: Clause) -> Iterator[Clause]:
                 changed = dict(plain)
                 for i, n in moved:
                     arguments = changed[i].arguments
-                    changed[i] = replace(changed[i], arguments=(*arguments[:n], new, *arguments[n + 1 :]))
+                    changed[i] = replace(
+                        changed[i], arguments=(*arguments[:n], new, *arguments[n + 1 :])
+                    )
                 yield Clause(tuple(changed.get(i, x) for i, x in enumerate(clause.literals)))

@@ -21,10 +21,10 @@ Finder = PlainClauses | WitnessedClauses
 
 @dataclass(frozen=True)
 class Shape:
-    """Clauses of `size` literals. One sort may have more than two variables.
+    """Clauses of `size` literals, of which at most `conclusions` are no premises.
 
-    They are tried from `level` on. `exists` allows the predicates of that kind; `quorum` and
-    `element` end in a witness.
+    They are tried from `level` on. Each sort has two variables, and one sort has `variables`.
+    The form `exists` allows the predicates of that kind; `quorum` and `element` end in a witness.
     """
 
     level: int

@@ -74,7 +74,7 @@ class WitnessedClauses:
             self._add(point)
 
     def separate(self, state: Point, size: int, conclusions: int) -> Clause | None:
-        """A clause of `size` literals, its witness included. None if there is none."""
+        """A clause of `size` literals, whose one conclusion is a witness. None if there is none."""
         if state is not self._state:
             self._state, self._targets = state, list(self._targets_of(state))
         for target in self._targets:

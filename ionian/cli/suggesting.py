@@ -1,0 +1,36 @@
+"""`ionian prove SPEC --suggest`: find the lemmas that a proof lacks."""
+
+from __future__ import annotations
+
+from ionian.report.check import console
+from model_check.behaviour.progress import live_line
+from model_check.behaviour.specs import find_protocol
+from model_check.behaviour.verdict import EXIT_STATUS
+from model_check.prove.prover import Limits
+from proofs import find_proof
+
+
+def suggest_lemmas(
+    spec: str, candidates: str | None, limits: Limits, max_time: float | None, stats: bool
+) -> int:
+    """Search, print the result, and return the exit status."""
+    # A plain proof does not wait for these.
+    from ionian.report.inference import print_inference  # noqa: PLC0415
+    from ionian.report.proof import print_suggestion  # noqa: PLC0415
+    from model_check.infer.inference import MAX_SECONDS, infer, is_searchable  # noqa: PLC0415
+    from model_check.prove.houdini import suggest  # noqa: PLC0415
+
+    protocol = find_proof(spec)
+    guesses = None if candidates is None else find_protocol(candidates)
+    can_search = is_searchable(protocol)
+    if guesses is not None or not can_search:
+        with live_line(console(stderr=True), "trying the candidates"):
+            suggestion = suggest(protocol, guesses, limits=limits)
+        if suggestion.verdict != "not_proved" or not can_search:
+            print_suggestion(console(), suggestion)
+            return EXIT_STATUS[suggestion.verdict]
+    with live_line(console(stderr=True), "looking for lemmas") as show:
+        seconds = max_time or MAX_SECONDS
+        found = infer(protocol, guesses, limits=limits, max_seconds=seconds, progress=show)
+    print_inference(console(), found, stats)
+    return EXIT_STATUS[found.verdict]
