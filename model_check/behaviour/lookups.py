@@ -31,6 +31,9 @@ def with_lookups(protocol: type[Protocol], sets: frozenset[str]) -> type:
     trees = {name: method.tree for name, method in written.items()}
     methods = {}
     for name, method in written.items():
+        loops = [node.iter for node in ast.walk(method.tree) if isinstance(node, ast.comprehension)]
+        if not any(isinstance(loop, ast.Attribute) and loop.attr in sets for loop in loops):
+            continue  # copying a tree takes long
         rewriter = _Lookups(sets, trees)
         tree = rewriter.visit(copy.deepcopy(method.tree))
         if rewriter.count:
