@@ -61,6 +61,7 @@ COMMANDS = {
     "ionian prove raft": Command(long=True),
     "ionian prove deployed-raft": Command(long=True),
     "ionian prove any-raft": Command(long=True),
+    "ionian prove multi-paxos": Command(long=True),
     "ionian refine impl raft": Command(long=True, quick=" --seeds 2", distinct="covered: impl/raft against spec/deployed_raft.py, "),
 }
 
