@@ -197,10 +197,14 @@ class _Search:
             raise _GiveUpError("no small scope has an initial state")
 
     def _strengthen(self, predicates: list[Predicate], level: int) -> Argument | None:
+        shown = -1
+
         def tick() -> None:
+            nonlocal shown
             self._tick()
-            found = len(self.levels[-1].argument.candidates)
-            self.show(f"looking for lemmas, level {level} of {len(LEVELS)}: {found} candidates")
+            if shown != len(search.argument.candidates):
+                shown = len(search.argument.candidates)
+                self.show(f"looking for lemmas, level {level} of {len(LEVELS)}: {shown} candidates")
 
         search = Strengthening(list(self.scopes), predicates, level, self.limits.seed, tick)
         self.levels.append(search)

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from model_check.behaviour.specs import find_protocol
 from model_check.infer.language.clauses import Clause
+from model_check.infer.language.formulas import split
 from model_check.infer.language.reading import readable
 from model_check.infer.language.text import CONJUNCT, Writer
 from spec.language import Protocol, ir
@@ -81,14 +82,15 @@ def draft_of(spec: type[Protocol], clauses: Sequence[Clause]) -> Draft:
     groups: dict[str, list[ir.Expr]] = {}
     for clause in sorted(clauses, key=lambda each: each.cost):
         expr = readable(clause)
-        groups.setdefault(_parts(writer, expr, 0)[1], []).append(expr)
+        groups.setdefault(_written(writer, expr).loops, []).append(expr)
     taken = {*dir(spec), *(variable.name for variable in spec.ir.variables)}
     lemmas = []
     for loops, exprs in groups.items():
         for start in range(0, len(exprs), _MOST_CONCLUSIONS):
             joint = exprs[start : start + _MOST_CONCLUSIONS]
-            binding = CONJUNCT if len(joint) > 1 else 0
-            claim = " and ".join(_parts(writer, expr, binding)[0] for expr in joint)
+            parts = [_written(writer, expr) for expr in joint]
+            conjuncts = dict.fromkeys(text for part in parts for text in part.conjuncts)
+            claim = " and ".join(conjuncts) if len(parts) > 1 else parts[0].claim
             name = _name(joint, taken)
             taken.add(name)
             lemmas.append(Lemma(name, f"all({claim} {loops})" if loops else claim))
@@ -96,12 +98,22 @@ def draft_of(spec: type[Protocol], clauses: Sequence[Clause]) -> Draft:
     return Draft(spec, tuple(lemmas), tuple(writer.classes.values()), functions)
 
 
-def _parts(writer: Writer, expr: ir.Expr, binding: int) -> list[str]:
-    """The text of the conclusion, and that of the loops around it."""
+@dataclass(frozen=True)
+class _Written:
+    """The text of `all(claim loops)`. `conjuncts` is the claim in parts that `and` can join."""
+
+    claim: str
+    conjuncts: list[str]
+    loops: str
+
+
+def _written(writer: Writer, expr: ir.Expr) -> _Written:
+    binders: tuple[ir.Binder, ...] = ()
     if isinstance(expr, ir.Quantifier) and expr.operator == "all":
-        body, *loops = writer.generator(expr.binders, expr.body, binding)
-        return [body, " ".join(loops)]
-    return [writer.write(expr, binding), ""]
+        binders, expr = expr.binders, expr.body
+    claim, *loops = writer.generator(binders, expr)
+    conjuncts = [writer.generator(binders, part, CONJUNCT)[0] for part in split("and", expr)]
+    return _Written(claim, conjuncts, " ".join(loops))
 
 
 def _name(exprs: Sequence[ir.Expr], taken: set[str]) -> str:
@@ -132,4 +144,6 @@ def _wrapped(text: str, indent: str) -> list[str]:
         opening = max((i for i, depth in enumerate(depths) if depth == 0), default=-1) + 2
         inside = _wrapped(text[opening:-1], indent + "    ")
         return [indent + text[:opening], *inside, indent + ")"]
-    return [indent + text]
+    places = [] if text.startswith("for ") else _breaks(text, 0, "not in|in|[<>=!]=|[<>]")
+    cuts = [0, *places[:1], len(text)]
+    return [indent + text[a:b].strip() for a, b in itertools.pairwise(cuts)]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import fields, replace
-from typing import TypeVar
+from typing import TypeVar, cast
 
 from spec.language import ir
 from spec.language.types import BOOL, SetType, SortType, Type
@@ -81,13 +81,13 @@ def for_a_quorum(member: ir.Name, body: ir.Expr) -> ir.Expr:
 def rewritten(node: T, change: Callable[[ir.Expr], ir.Expr | None]) -> T:
     """The node with each expression that `change` replaces. Helpers are not entered."""
     if isinstance(node, ir.Expr) and (changed := change(node)) is not None:
-        return changed  # type: ignore[return-value]  # an expression for an expression
+        return cast(T, changed)
     if isinstance(node, tuple):
-        return tuple(rewritten(part, change) for part in node)  # type: ignore[return-value]  # too
+        return cast(T, tuple(rewritten(part, change) for part in node))
     if not isinstance(node, _PARTS):
         return node
-    parts = {f.name: rewritten(getattr(node, f.name), change) for f in fields(node)}  # type: ignore[arg-type]  # all are dataclasses
-    return replace(node, **parts)  # type: ignore[type-var]  # as above
+    parts = {f.name: rewritten(getattr(node, f.name), change) for f in fields(node)}
+    return replace(node, **parts)
 
 
 def substituted(node: T, values: Mapping[str, ir.Expr]) -> T:

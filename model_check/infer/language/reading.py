@@ -91,7 +91,8 @@ class _Loops:
         """Add a premise: as a loop over a set if it binds a variable, else as a condition."""
         if isinstance(premise, ir.Member):
             members, element = self.bound(premise.set), premise.element
-            if isinstance(element, ir.Name) and self.unbound.pop(element.name, None):
+            if isinstance(element, ir.Name) and element.name in self.unbound:
+                del self.unbound[element.name]
                 self.binders.append(ir.Binder(element.name, element.type, ir.SetDomain(members)))
                 return
             if self.unbound.keys() & names_in(element):
@@ -122,7 +123,8 @@ class _Loops:
                 self._filter(negated(is_there(value)))
             case ir.Const(value=truth) if pattern.type == BOOL:
                 self._filter(value if truth else negated(value))
-            case ir.Name(name=name) if self.unbound.pop(name, None):
+            case ir.Name(name=name) if name in self.unbound:
+                del self.unbound[name]
                 self.fields[name] = value
             case _:
                 self._filter(compare(value, "==", pattern))

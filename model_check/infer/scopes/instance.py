@@ -131,7 +131,7 @@ class Instance:
         with guarded(self.protocol, "init", None):
             states = self.protocol.initial_states()
         rows = [self.bits_of(self.encoder.domains.state(state)) for state in states]
-        return np.array(rows, dtype=np.intp).reshape(len(rows), len(self.bits)) == TRUE
+        return np.equal(np.array(rows, dtype=np.intp).reshape(len(rows), len(self.bits)), TRUE)
 
     def bits_of(self, state: Variables) -> list[Literal]:
         """The literals of a state, in one order for all states."""

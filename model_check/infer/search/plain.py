@@ -9,7 +9,7 @@ A solution that fails there gives new rows.
 from __future__ import annotations
 
 import bisect
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -43,9 +43,13 @@ class PlainClauses:
     """The clauses over a number of variables for each sort."""
 
     def __init__(
-        self, predicates: Sequence[Predicate], counts: Mapping[SortType, int], samples: Samples
+        self,
+        predicates: Sequence[Predicate],
+        counts: Mapping[SortType, int],
+        samples: Samples,
+        tick: Callable[[], None],
     ) -> None:
-        self.samples = samples
+        self.samples, self.tick = samples, tick
         self.variables = variables_of(counts)
         literals = [
             replace(atom, positive=positive)
@@ -89,6 +93,8 @@ class PlainClauses:
         self, target: _Target, chosen: tuple[int, ...], allowed: int, room: int, spare: int
     ) -> Clause | None:
         """Add at most `room` allowed literals to the chosen ones; at most `spare` conclusions."""
+        if room > 1:
+            self.tick()
         if not spare:
             allowed &= ~self.conclusions
         missing = self._missing(chosen)

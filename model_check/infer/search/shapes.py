@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
@@ -54,15 +54,19 @@ SHAPES = (
     Shape(3, 2, form="element"),
     Shape(3, 3, conclusions=3, form="exists"),
     Shape(3, 3, form="element"),
+    Shape(3, 3, conclusions=3, form="element"),
     Shape(3, 5),
     Shape(3, 5, variables=3),
     Shape(4, 4, conclusions=4),
     Shape(4, 4, conclusions=4, variables=3),
     Shape(4, 4, form="element"),
+    Shape(4, 4, conclusions=3, form="element"),
+    Shape(4, 4, conclusions=2, form="quorum"),
     Shape(4, 5, form="quorum"),
     Shape(4, 5, variables=4),
     Shape(5, 4, conclusions=4, form="exists"),
     Shape(5, 4, conclusions=4, variables=4),
+    Shape(5, 4, conclusions=4, form="element"),
     Shape(5, 5, conclusions=3, variables=3),
     Shape(5, 6, conclusions=2, variables=3),
 )
@@ -71,12 +75,20 @@ LEVELS = range(1, 1 + max(shape.level for shape in SHAPES))
 
 
 class Separator:
-    """Finds the simplest clause of a level that tells a state from the samples."""
+    """Finds the simplest clause of a level that tells a state from the samples.
+
+    It calls `tick` again and again, which may raise to end the search.
+    """
 
     def __init__(
-        self, spec: ir.ProtocolIR, predicates: Sequence[Predicate], samples: Samples, level: int
+        self,
+        spec: ir.ProtocolIR,
+        predicates: Sequence[Predicate],
+        samples: Samples,
+        level: int,
+        tick: Callable[[], None],
     ) -> None:
-        self.predicates, self.samples = predicates, samples
+        self.predicates, self.samples, self.tick = predicates, samples, tick
         self.shapes = [shape for shape in SHAPES if shape.level <= level]
         about_state = [p for p in predicates if p.kind != Kind.ORDER]
         self.sorts = [s for s in spec.sorts if any(s in p.sorts for p in about_state)]
@@ -96,11 +108,11 @@ class Separator:
         if form in ("plain", "exists"):
             used = [p for p in self.predicates if form == "exists" or p.kind != Kind.EXISTS]
             for counts in [two] if variables == 2 else [two | {s: variables} for s in self.sorts]:
-                yield PlainClauses(used, counts, self.samples)
+                yield PlainClauses(used, counts, self.samples, self.tick)
             return
         for sort in self.sorts:
             if form == "element" or sort.name in self.voters:
                 yield self._witnessed(two | {sort: 1}, sort, form == "quorum")
 
     def _witnessed(self, counts: dict[SortType, int], sort: SortType, quorum: bool) -> Finder:
-        return WitnessedClauses(self.predicates, counts, self.samples, sort, quorum)
+        return WitnessedClauses(self.predicates, counts, self.samples, self.tick, sort, quorum)

@@ -11,7 +11,13 @@ from model_check.infer.search.argument import Argument
 
 
 def simplified(argument: Argument, should_stop: Callable[[], bool]) -> Argument:
-    """The argument without each lemma that the other candidates can replace more cheaply."""
+    """The argument without the lemmas that other candidates can replace, or that are needless."""
+    argument = _replaced(argument, should_stop).copy()
+    argument.candidates = argument.lemmas()
+    return _replaced(argument, should_stop)
+
+
+def _replaced(argument: Argument, should_stop: Callable[[], bool]) -> Argument:
     tried: set[Clause] = set()
     while (waiting := [c for c in argument.lemmas() if c not in tried]) and not should_stop():
         clause = max(waiting, key=lambda each: each.cost)

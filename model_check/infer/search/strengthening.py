@@ -29,7 +29,7 @@ _LEVEL_OF_CHAINS = 4
 
 
 class Strengthening:
-    """The search at one level. It calls `tick` before each new clause."""
+    """The search at one level. It calls `tick` again and again, which may raise to end it."""
 
     def __init__(
         self,
@@ -44,10 +44,10 @@ class Strengthening:
         spec = scopes[0].instance.protocol.ir
         blocks = [block for scope in scopes for block in scope.blocks]
         unchained = [p for p in predicates if p.kind != Kind.CHAIN]
-        self._all = Separator(spec, predicates, Samples(blocks, seed), level)
+        self._all = Separator(spec, predicates, Samples(blocks, seed), level, tick)
         self._unchained = self._all
         if len(unchained) < len(predicates):
-            self._unchained = Separator(spec, unchained, Samples(blocks, seed), level)
+            self._unchained = Separator(spec, unchained, Samples(blocks, seed), level, tick)
 
     @property
     def tested(self) -> int:

@@ -8,7 +8,7 @@ that are false in it. As in `plain.py`, a clause that fails in the samples gives
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -27,7 +27,6 @@ from model_check.infer.search.vocabulary import (
 )
 from spec.language.types import SortType
 
-_PREMISES = (Kind.RELATION, Kind.ORDER)
 _PARTS = (Kind.RELATION, Kind.COMPARISON, Kind.ORDER)
 _FIRST_ROWS, _DRAWN = 64, 4
 
@@ -48,17 +47,20 @@ class WitnessedClauses:
         predicates: Sequence[Predicate],
         counts: Mapping[SortType, int],
         samples: Samples,
+        tick: Callable[[], None],
         sort: SortType,
         in_every_quorum: bool,
     ) -> None:
-        self.samples, self.in_every_quorum = samples, in_every_quorum
+        self.samples, self.tick, self.in_every_quorum = samples, tick, in_every_quorum
         self.variables = variables_of(counts)
         self.element = Variable(sort, counts.get(sort, 0))
-        premises = atoms_of([p for p in predicates if p.kind in _PREMISES], self.variables)
-        self.premises = Vocabulary(list(premises), self.variables)
         inner = [*self.variables, self.element]
-        atoms = atoms_of([p for p in predicates if p.kind in _PARTS], inner)
+        atoms = list(atoms_of([p for p in predicates if p.kind in _PARTS], inner))
         about = [atom for atom in atoms if self.element in atom.arguments]
+        outer = [atom for atom in atoms if self.element not in atom.arguments]
+        premises = [*outer, *(replace(a, positive=False) for a in outer if len(a.arguments) < 2)]
+        self.premises = Vocabulary(premises, self.variables)
+        self._denied = [replace(premise, positive=not premise.positive) for premise in premises]
         self.parts = Vocabulary([*about, *(replace(a, positive=False) for a in about)], inner)
         # Witnesses of one literal come first.
         firsts, seconds = np.triu_indices(len(self.parts.literals))
@@ -74,14 +76,23 @@ class WitnessedClauses:
             self._add(point)
 
     def separate(self, state: Point, size: int, conclusions: int) -> Clause | None:
-        """A clause of `size` literals, whose one conclusion is a witness. None if there is none."""
+        """A clause of `size` literals. At most `conclusions` are no premises; one is a witness."""
         if state is not self._state:
             self._state, self._targets = state, list(self._targets_of(state))
         for target in self._targets:
-            for chosen in itertools.combinations(target.premises, size - 1):
+            for chosen in self._choices(target.premises, size - 1, conclusions - 1):
                 if found := self._conclude(chosen, target.allowed):
                     return found
         return None
+
+    def _choices(self, true: Sequence[int], count: int, spare: int) -> Iterator[tuple[int, ...]]:
+        """All ways to take `count` premises, of which at most `spare` deny or compare."""
+        plain = [i for i in true if self._denied[i].is_premise]
+        others = [i for i in true if not self._denied[i].is_premise]
+        for taken in range(min(count, spare) + 1):
+            for some in itertools.combinations(others, taken):
+                for rest in itertools.combinations(plain, count - taken):
+                    yield (*rest, *some)
 
     def _targets_of(self, state: Point) -> Iterator[_Target]:
         choices = all_choices(self.variables, state.instance)
@@ -92,6 +103,7 @@ class WitnessedClauses:
         """The clause with the first allowed witness that follows from the premises."""
         seen = 0
         while True:
+            self.tick()
             rows = (1 << len(self.rows)) - 1
             for premise in premises:
                 rows &= self.columns[premise]
@@ -102,7 +114,7 @@ class WitnessedClauses:
                 rows ^= 1 << newest
             if not allowed:
                 return None
-            denied = (replace(self.premises.literals[i], positive=False) for i in premises)
+            denied = (self._denied[i] for i in premises)
             clause = Clause((*denied, self._witness((allowed & -allowed).bit_length() - 1)))
             points = self.samples.refutations(clause, _DRAWN)
             if not points:

@@ -119,6 +119,13 @@ def test_protocols_of_the_field_are_proved(path):
     assert found.draft.lemmas
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["termination", *(pytest.param(n, marks=pytest.mark.long) for n in ("fenced_lock", "register"))])
+def test_examples_are_proved(name):
+    spec = find_protocol(str(FOLDER.parents[1] / "examples" / "protocols" / f"{name}.py"))
+    assert infer(spec, max_seconds=PATIENT).verdict == "proved"
+
+
 @pytest.mark.long
 def test_paxos_is_proved_without_a_given_lemma():
     found = infer(Paxos, max_seconds=PATIENT)
