@@ -94,5 +94,6 @@ class LamportMutex(Protocol):
 
     @leads_to
     def no_node_starves(self, n: Node) -> tuple[bool, bool]:
-        """Every request is granted."""
-        return self.requested[n, n] is not None, n in self.inside
+        """Every request is granted, unless a clock reaches the last time of the scope."""
+        out_of_time = any(int(self.clock[p]) + 1 == len(Time) for p in Node)
+        return self.requested[n, n] is not None, n in self.inside or out_of_time
