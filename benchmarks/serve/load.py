@@ -17,7 +17,11 @@ from ionian.serve.api import messages as pb
 VALUE = bytes(range(256))
 _KEYS = 1000
 _PUTS_IN_TXN = 125
-_OPTIONS = [("grpc.enable_http_proxy", 0), ("grpc.use_local_subchannel_pool", 1)]
+_OPTIONS = [
+    ("grpc.enable_http_proxy", 0),
+    ("grpc.max_receive_message_length", -1),
+    ("grpc.use_local_subchannel_pool", 1),
+]
 
 
 def key(number: int) -> bytes:
@@ -80,7 +84,9 @@ class Client:
                     raise
 
     async def empty(self) -> None:
-        """Delete all keys in one call, and compact. Either may outlast the server's timeout."""
+        """Read all keys in one call, delete them in one, and compact. Each may time out."""
+        with suppress(grpc.RpcError):
+            await self._range(pb.RangeRequest(key=b"\0", range_end=b"\0").SerializeToString())
         request = pb.DeleteRangeRequest(key=b"\0", range_end=b"\0")
         with suppress(grpc.RpcError):
             await self._delete(request.SerializeToString())

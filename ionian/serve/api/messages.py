@@ -80,6 +80,12 @@ class RangeResponse(Message):
     count: int = tag(4)
 
 
+class Records(Message):
+    """The field `kvs` of a `RangeResponse`, with records that are encoded already."""
+
+    kvs: list[bytes] = tag(2)
+
+
 class PutRequest(Message):
     key: bytes = tag(1)
     value: bytes = tag(2)

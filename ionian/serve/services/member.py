@@ -21,6 +21,7 @@ from ionian import (
 )
 from ionian.serve.api import messages as pb
 from ionian.serve.api.errors import Error, EtcdError
+from ionian.serve.services.gathering import Gathering
 from ionian.serve.store import commands
 from ionian.serve.store.commands import Command
 from ionian.serve.store.store import Result, Store
@@ -97,6 +98,8 @@ class Member:
         self.is_cut_off = asyncio.Event()
         """Set after three election timeouts without a leader, until there is one."""
         self.is_stopping = asyncio.Event()
+        self._writes = Gathering()
+        self._reads = Gathering()
         self._cluster_id = hashed(cluster)
         self._cutting_off: asyncio.TimerHandle | None = None
         self.signature = self._signature()
@@ -125,10 +128,18 @@ class Member:
 
     async def submit(self, command: Command) -> bytes:
         """Apply a command on all members. Returns the encoded response."""
-        result: Result = await self.replica.submit(commands.encode(command))
+        async with self._writes:
+            result: Result = await self.replica.submit(commands.encode(command))
         if isinstance(result, str):
             raise EtcdError(Error[result])
         return result
+
+    async def read(self, query: Callable[[Store], T | LongWork[T]], *, stale: bool) -> T:
+        """Query the store, for the calls that come by the thousand."""
+        if stale:
+            return await self.replica.read(query, stale=True)
+        async with self._reads:
+            return await self.replica.read(query)
 
     async def insist(self, command: Command) -> None:
         """Submit a command that can be repeated, until it is applied. Raises Stopped."""

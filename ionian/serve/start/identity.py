@@ -16,7 +16,7 @@ from msgspec.structs import replace
 
 from ionian import NotApplied, discover
 from ionian.serve.ports.listening import StartError
-from ionian.serve.services.member import hashed
+from ionian.serve.services.member import hashed, logger
 from ionian.serve.start.flags import ANY_HOST, Config
 
 FILE = "member.json"
@@ -49,6 +49,9 @@ def stored(config: Config) -> Identity | None:
         raise StartError(f"{file} is damaged ({error}); replace this member") from None
     if config.peers.cluster and not identity.members:  # a lone member gets a port, to grow
         return replace(identity, members={identity.id: _own_address(config)})
+    address = identity.members.get(identity.id)
+    if not config.peers.listen and config.peers.cluster.get(config.name, address) != address:
+        logger.warning("this member keeps its first peer address, %s", address)
     return identity
 
 

@@ -19,16 +19,24 @@ from ionian.serve.start.flags import Config
 from ionian.serve.start.server import serve
 
 _ID = re.compile(r"\b\d{13,19}\b")
+_WORDS = {
+    "join=True": "--initial-cluster-state existing",
+    "needs add_member": "needs `etcdctl member add`",
+    "by one with a new id and an empty folder": "with `etcdctl member remove` and `member add`",
+    ", or start a new cluster from a backup": "",
+}
 
 
-def in_hex(text: str) -> str:
-    """A text of the replica, with the ids of members as etcdctl shows them."""
+def _reworded(text: str) -> str:
+    """A text of the replica in an operator's words, with ids as etcdctl shows them."""
+    for ours, theirs in _WORDS.items():
+        text = text.replace(ours, theirs)
     return _ID.sub(lambda found: f"{int(found[0]):x}", text)
 
 
 class _Formatter(logging.Formatter):
     def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802
-        record.message = in_hex(re.sub(r"^node \d+: ", "", record.message))
+        record.message = _reworded(re.sub(r"^node \d+: ", "", record.message))
         return super().formatMessage(record)
 
 
@@ -49,7 +57,7 @@ def run(
     try:
         uvloop.run(_until_stopped(config, on_ready, lifeline))
     except ReplicaError as error:
-        raise StartError(in_hex(str(error))) from None
+        raise StartError(_reworded(str(error))) from None
 
 
 async def _until_stopped(

@@ -43,6 +43,8 @@ async def serve(config: Config, on_ready: Callable[[Member], object]) -> None:
             if stored is None and not who.joins:  # the user may correct the flags
                 (config.data_dir / identity.FILE).unlink()
             raise
+        if stored is not None:
+            identity.store(who, config.data_dir)  # a lone member may have got a port
         await server.run(on_ready)
 
 

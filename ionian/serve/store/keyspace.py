@@ -15,7 +15,7 @@ from typing import TypedDict
 
 from sortedcontainers import SortedList
 
-from ionian.serve.store.sorting import sorted_in_runs
+from ionian.serve.store.piecemeal import sorted_in_runs
 
 NO_END = b"\0"
 """As the end of a range: all keys from its start on. An empty end means one key."""

@@ -9,7 +9,7 @@ from operator import attrgetter
 from ionian.serve.api import messages as pb
 from ionian.serve.api.errors import Error, EtcdError
 from ionian.serve.store.keyspace import Keyspace
-from ionian.serve.store.sorting import sorted_in_runs
+from ionian.serve.store.piecemeal import runs, sorted_in_runs
 
 _SORT_FIELDS = ("key", "version", "create_revision", "mod_revision", "value")
 """By `SortTarget`."""
@@ -33,33 +33,44 @@ def effort(keyspace: Keyspace, request: pb.RangeRequest) -> int:
     return min(count, _needed(request) or count)
 
 
-def answer(keyspace: Keyspace, request: pb.RangeRequest, response: pb.RangeResponse) -> None:
-    """Fill an empty response."""
+def answer(keyspace: Keyspace, request: pb.RangeRequest) -> list[bytes]:
+    """The parts of the encoded response. Each is a valid message, and so are all together."""
     records: Iterable[bytes]
     if request.revision > 0:
         check_revision(keyspace, request.revision)
     if 0 < request.revision < keyspace.revision:
         records = keyspace.records_at(request.revision, request.key, request.range_end)
-        response.count = len(records)
+        count = len(records)
     else:
         records = keyspace.records(request.key, request.range_end)
-        response.count = keyspace.count(request.key, request.range_end)
-    response.header.revision = keyspace.revision
-    if request.count_only:
-        return
-    found: Iterable[pb.KeyValue] = map(pb.KeyValue.FromString, islice(records, _needed(request)))
+        count = keyspace.count(request.key, request.range_end)
+    chosen = [] if request.count_only else _chosen(request, islice(records, _needed(request)))
+    has_more = 0 < request.limit < len(chosen)
+    if has_more:
+        del chosen[request.limit :]
+    header = pb.ResponseHeader(revision=keyspace.revision)
+    head = pb.RangeResponse(header=header, count=count, more=has_more).SerializeToString()
+    return [head, *(pb.Records(kvs=run).SerializeToString() for run in runs(chosen))]
+
+
+def _chosen(request: pb.RangeRequest, records: Iterable[bytes]) -> list[bytes]:
+    """The records that pass the filters, in the order and in the form that was asked for."""
+    parse = pb.KeyValue.FromString
     if _has_filter(request):
-        found = (kv for kv in found if _passes(request, kv))
+        records = (record for record in records if _passes(request, parse(record)))
     if request.sort_order or request.sort_target:
         field = attrgetter(_SORT_FIELDS[request.sort_target])
-        found = sorted_in_runs(found, field, request.sort_order == pb.SortOrder.DESCEND)
-    for position, kv in enumerate(found):
-        if 0 < request.limit == position:
-            response.more = True
-            break
-        if request.keys_only:
-            kv.value = b""
-        response.kvs.append(kv)
+        descends = request.sort_order == pb.SortOrder.DESCEND
+        records = sorted_in_runs(records, lambda record: field(parse(record)), descends)
+    if request.keys_only:
+        records = map(_without_value, records)
+    return [record for run in runs(records) for record in run]
+
+
+def _without_value(record: bytes) -> bytes:
+    kv = pb.KeyValue.FromString(record)
+    kv.value = b""
+    return kv.SerializeToString()
 
 
 def _needed(request: pb.RangeRequest) -> int | None:

@@ -12,11 +12,12 @@ from ionian import LongWork
 from ionian.serve.api import messages as pb
 from ionian.serve.api.checks import has_put
 from ionian.serve.api.errors import Error, EtcdError
+from ionian.serve.api.schema import Message
 from ionian.serve.store import commands, ranges, transaction
 from ionian.serve.store.commands import Command, Describe
 from ionian.serve.store.keyspace import Keyspace, SavedKeyspace
 from ionian.serve.store.leases import Lease, Leases
-from ionian.serve.store.sorting import sorted_in_runs
+from ionian.serve.store.piecemeal import encoded_in_runs, sorted_in_runs
 from ionian.serve.store.transaction import Transaction
 
 T = TypeVar("T")
@@ -34,6 +35,10 @@ _FORMAT = 1
 def paced(effort: int, work: Callable[[], T]) -> T | LongWork[T]:
     """Do the work at once, or in a thread if it looks at many records."""
     return LongWork(work) if effort > _SHORT_EFFORT else work()
+
+
+def _encoded(response: Message, records: int) -> bytes:
+    return encoded_in_runs(response) if records > _SHORT_EFFORT else response.SerializeToString()
 
 
 class _Saved(TypedDict):
@@ -64,13 +69,8 @@ class Store:
 
     def range(self, request: pb.RangeRequest) -> bytes | LongWork[bytes]:
         """The encoded response to a Range."""
-
-        def answer() -> bytes:
-            response = pb.RangeResponse()
-            ranges.answer(self.keyspace, request, response)
-            return response.SerializeToString()
-
-        return paced(ranges.effort(self.keyspace, request), answer)
+        effort = ranges.effort(self.keyspace, request)
+        return paced(effort, lambda: b"".join(ranges.answer(self.keyspace, request)))
 
     def read_txn(self, request: pb.TxnRequest) -> bytes | LongWork[bytes]:
         """The encoded response to a Txn that has only ranges."""
@@ -155,14 +155,15 @@ class Store:
     def _delete_range(self, request: pb.DeleteRangeRequest) -> bytes:
         response = pb.DeleteRangeResponse()
         Transaction(self.keyspace, self.leases).delete_range(request, response)
-        return response.SerializeToString()
+        return _encoded(response, len(response.prev_kvs))
 
     def _txn(self, request: pb.TxnRequest) -> bytes:
         if self.alarms and has_put(request):
             raise EtcdError(Error.NO_SPACE)
         response = pb.TxnResponse()
-        Transaction(self.keyspace, self.leases).txn(request, response)
-        return response.SerializeToString()
+        changes = Transaction(self.keyspace, self.leases)
+        changes.txn(request, response)
+        return _encoded(response, changes.returned)
 
     def _grant(self, grant: commands.Grant) -> bytes:
         self._check_space()

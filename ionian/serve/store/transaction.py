@@ -42,6 +42,8 @@ class Transaction:
         self._keyspace = keyspace
         self._leases = leases
         self._revision = keyspace.revision + 1
+        self.returned = 0
+        """The number of records in the lists of the response."""
 
     def put(self, request: pb.PutRequest, response: pb.PutResponse) -> None:
         """A Put of its own."""
@@ -56,18 +58,18 @@ class Transaction:
         keyspace = self._keyspace
         keys = list(keyspace.keys(request.key, request.range_end))
         for key in keys:
-            earlier = self.delete(key)
             if request.prev_kv:
-                response.prev_kvs.append(earlier)
+                response.prev_kvs.append(pb.KeyValue.FromString(keyspace.live[key]))
+            self.delete(key)
+        self.returned += len(response.prev_kvs)
         response.deleted = len(keys)
         response.header.revision = keyspace.revision
 
-    def delete(self, key: bytes) -> pb.KeyValue:
-        """Delete a key that exists. Returns what it was."""
-        earlier = pb.KeyValue.FromString(self._keyspace.live[key])
-        self._detach(earlier)
+    def delete(self, key: bytes) -> None:
+        """Delete a key that exists."""
+        if self._leases.by_id:
+            self._detach(pb.KeyValue.FromString(self._keyspace.live[key]))
         self._keyspace.write(self._revision, key, b"")
-        return earlier
 
     def txn(self, request: pb.TxnRequest, response: pb.TxnResponse) -> None:
         """A Txn. All comparisons, also nested ones, see the state before it."""
@@ -81,7 +83,9 @@ class Transaction:
                 ranges.check_revision(self._keyspace, operation.request_range.revision)
         for operation, result in steps:
             if operation.HasField("request_range"):
-                ranges.answer(self._keyspace, operation.request_range, result.response_range)
+                for part in ranges.answer(self._keyspace, operation.request_range):
+                    result.response_range.MergeFromString(part)
+                self.returned += len(result.response_range.kvs)
             elif operation.HasField("request_put"):
                 self._put(operation.request_put, result.response_put)
             else:

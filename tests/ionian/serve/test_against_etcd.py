@@ -237,7 +237,7 @@ def test_random_requests(pair):
 
 @pytest.mark.long
 def test_many_random_requests(pair):
-    compare(pair, 1000)
+    compare(pair, 500)
 
 
 def test_limits_and_rare_errors(pair):

@@ -51,7 +51,7 @@ class Database:
             "name": name,
             "restapi": {"listen": self.api, "connect_address": self.api},
             "etcd3": {"hosts": [node.http for node in cluster.nodes]},
-            "bootstrap": {"dcs": {"ttl": TTL, "loop_wait": 2, "retry_timeout": 9}, "initdb": ["no-sync", {"locale": "C"}]},
+            "bootstrap": {"dcs": {"ttl": TTL, "loop_wait": 2, "retry_timeout": 9}, "initdb": ["no-sync", {"locale": "C"}, {"encoding": "UTF8"}]},
             "postgresql": {
                 "listen": self.address,
                 "connect_address": self.address,

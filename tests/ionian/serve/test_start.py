@@ -141,6 +141,31 @@ def test_a_member_keeps_its_data_and_its_ports(tmp_path):
 
 
 @pytest.mark.slow
+def test_a_lone_member_grows(tmp_path):
+    with Cluster(IONIAN, tmp_path, 0) as cluster, ExitStack() as opened:
+        first, second = cluster.add(), cluster.add()
+        no_peers = ("--listen-peer-urls=", "--initial-advertise-peer-urls=")
+        cluster.start(first, *no_peers)
+        until(first.is_healthy)
+        with Client(first.client) as client:
+            client.Put(key=b"a")
+            assert "start it with --listen-peer-urls" in refusal(client.MemberAdd, peerURLs=[f"http://{second.peer}"])[1]
+        first.kill()
+        cluster.start(first)
+        until(first.is_healthy)
+        joining = ("--initial-cluster-state=existing", f"--initial-cluster=m1=http://{first.peer},m2=http://{second.peer}")
+        assert "run `etcdctl member add`" in failure(cluster, second, *joining)
+        with Client(first.client) as client:
+            client.MemberAdd(peerURLs=[f"http://{second.peer}"])
+            client.Put(key=b"a")  # the new member does not vote before it runs
+        first.kill()
+        cluster.start(first, *no_peers)
+        cluster.start(second, *joining)
+        until(second.is_healthy)
+        assert opened.enter_context(Client(second.client)).Range(key=b"a").kvs[0].version == 2
+
+
+@pytest.mark.slow
 def test_the_quota(tmp_path):
     with Cluster(IONIAN, tmp_path, 1, "--quota-backend-bytes=100000") as cluster, Client(cluster.nodes[0].client) as client:
         health = f"http://{cluster.nodes[0].http}/health"

@@ -9,7 +9,7 @@ from msgspec import msgpack
 from impl.runtime.machine import parts
 from ionian import LongWork, assert_replicates
 from ionian.serve.api import messages as pb
-from ionian.serve.store import commands, sorting
+from ionian.serve.store import commands, piecemeal
 from ionian.serve.store.store import Store
 
 KEYS = [b"a", b"b", b"c", b"d"]
@@ -107,10 +107,19 @@ def test_work_on_many_keys_goes_to_a_thread():
 
 
 def test_sorting_in_runs_is_stable(monkeypatch):
-    monkeypatch.setattr(sorting, "_RUN", 7)
+    monkeypatch.setattr(piecemeal, "_RUN", 7)
     items = list(zip(Random(1).choices(range(5), k=50), count()))
     for reverse in (False, True):
-        assert sorting.sorted_in_runs(items, lambda item: item[0], reverse) == sorted(items, key=lambda item: item[0], reverse=reverse)
+        assert piecemeal.sorted_in_runs(items, lambda item: item[0], reverse) == sorted(items, key=lambda item: item[0], reverse=reverse)
+
+
+def test_encoding_in_runs_gives_the_same_bytes(monkeypatch):
+    monkeypatch.setattr(piecemeal, "_RUN", 7)
+    kvs = [{"key": bytes(number)} for number in range(300)]
+    inner = [{"response_delete_range": {"prev_kvs": kvs, "deleted": 3}}, {"response_put": {"header": {}}}, {"response_txn": {}}]
+    outer = [{"response_range": {"kvs": kvs, "more": True, "count": 9}}, {"response_txn": {"responses": inner}}]
+    response = pb.TxnResponse(header={"revision": 5}, succeeded=True, responses=outer)
+    assert piecemeal.encoded_in_runs(response) == response.SerializeToString()
 
 
 STORED_COMMANDS = {
