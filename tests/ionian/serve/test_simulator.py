@@ -73,11 +73,22 @@ class Register:
         self.notice()
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", [1, 2])
+def compacting(end_fault):
+    """A node that has fallen behind then needs a snapshot."""
+
+    def end(self, *arguments):
+        for host in self.hosts:
+            self.compact(host)
+        end_fault(self, *arguments)
+
+    return end
+
+
+@pytest.mark.parametrize("seed", [pytest.param(seed, marks=pytest.mark.slow if seed == 2 else pytest.mark.long) for seed in range(1, 6)])
 def test_the_history_is_linearizable_the_trace_valid_and_no_watcher_has_a_gap(tmp_path, monkeypatch, seed):
     machines = []
     monkeypatch.setattr(simulation, "Sessions", lambda _: machines.append(Register()) or machines[-1])
+    monkeypatch.setattr(simulation.Simulation, "_fault_ends", compacting(simulation.Simulation._fault_ends))
     trace = str(tmp_path / "run.ndjson")
     assert run(["run", "raft", "--seed", str(seed), "--seconds", "3", "--trace", trace]) == 0
     assert run(["trace", "validate", trace]) == 0
