@@ -8,16 +8,19 @@ Raft's proof adds history variables (`raft_history.py`): all votes, the log of e
 commitments. No guard and no other variable may read them, and the parser checks this. So the protocol is still that of
 `spec/raft.py`.
 
-Beside each proof lies its ledger, `raft.ledger.json` for `raft.py`. It records which lemmas each obligation needed. `ionian
+Beside each proof lies its ledger, `raft.ledger.json` for `raft.py`. It records which lemmas each obligation uses. `ionian
 prove` uses it only to decide what to try first: every obligation is discharged again in every run. `python -m proofs.ledger
-raft` writes it anew, with as few lemmas as possible.
+raft` writes it anew, with as few lemmas as possible. It also writes `raft.steps.json`: for each lemma that
+is needed, a step that goes wrong without it.
 
 Also in this folder:
 
 - `voting.py`, `paxos.py`, `multi_paxos.py`: the lemmas of Voting, Paxos and Multi-Paxos.
 - `raft_logs.py`: Raft's lemmas about votes and logs.
 - `deployed_raft.py`, `any_raft.py`: the proofs of the specs that code and traces are compared with. Their lemmas stand in `deployed/`.
-- `ledger.py`, `study.py`, `examples.py`, `second_solver.py`: write the ledgers and the pages of this folder.
+- `ledger.py`, `study.py`, `second_solver.py`: write the ledgers and the pages of this folder.
+- `catalogue.py`: what a page of lemmas says, here and in the browser.
+- `examples.py`: shows that the lemmas exclude no action.
 """
 
 from __future__ import annotations
@@ -28,7 +31,7 @@ from model_check.behaviour.specs import find_protocol
 from spec.language import Protocol, SpecError
 
 OF_THE_PAPERS = {"paxos": "PaxosProof", "raft": "RaftProof", "voting": "VotingProof"}
-"""The proofs that `README.md` and `examples.md` explain."""
+"""The proofs of the protocols as their papers give them."""
 
 SHIPPED = OF_THE_PAPERS | {"deployed-raft": "DeployedRaftProof", "any-raft": "AnyRaftProof", "multi-paxos": "MultiPaxosProof"}
 """The shipped proofs: the spec's name, and the class in the module of that name."""

@@ -9,6 +9,7 @@ Steps that CPython still confirms are kept, so a run goes on where the last one 
 from __future__ import annotations
 
 import time
+from collections.abc import Iterator
 from dataclasses import replace
 
 import click
@@ -17,7 +18,7 @@ import z3
 from model_check.behaviour.files import write_file
 from model_check.prove.ledger import inherited_hints, ledger_of, ledger_text, redundant
 from model_check.prove.minimal import Minimizer
-from model_check.prove.needs import Needs
+from model_check.prove.needs import Link, Needs
 from model_check.prove.obligations import Obligation, Query, obligations_of, untouched
 from model_check.prove.proof import check_provable
 from model_check.prove.prover import Discharge, Limits, Prover, Support
@@ -107,27 +108,38 @@ def find_supports(needs: Needs, search: Search) -> list[Discharge]:
     return still_open
 
 
-def find_steps(needs: Needs, minimizer: Minimizer, may_drop: bool) -> None:
-    """Find the wrong steps, the cheap ones first. With `may_drop`, supports become smaller."""
-    links = [(o, lemma) for o in needs.outcomes for lemma in needs.used_by(o)]
+def all_links(needs: Needs) -> list[Link]:
+    """Each use of a lemma by an obligation of another one."""
+    return [needs.link(o, lemma) for o in needs.outcomes for lemma in needs.used_by(o)]
+
+
+def find_steps(needs: Needs, minimizer: Minimizer, may_drop: bool) -> Iterator[str]:
+    """Find wrong steps, in the cheapest cluster first. Yields the name of each part that is done."""
     examples = {name: needs.example(name) for name in needs.stated}
-    left = [link for link in links if not minimizer.show(*link, minimizer.ladder[:1])]
-    if may_drop:
-        left = [link for link in left if not minimizer.drop(*link)]
-    for sizes in minimizer.ladder if may_drop else minimizer.ladder[1:]:
-        left = [link for link in left if not minimizer.show(*link, [sizes])]
+    for number, sizes in enumerate(minimizer.ladder):
+        for link in all_links(needs):
+            minimizer.show(link.obligation, link.lemma, [sizes])
+        yield ", ".join(f"{name}={size}" for name, size in sizes.items())
+        if may_drop and not number:
+            for link in all_links(needs):
+                # A smaller support may have made the lemma necessary.
+                if not minimizer.show(link.obligation, link.lemma, [sizes]):
+                    minimizer.drop(link.obligation, link.lemma)
+            yield "smaller supports"
     for name, example in examples.items():
         if example is None or example is not needs.example(name):
             minimizer.illustrate(name)
+    yield "examples"
     shown = {step.question.rule for step in needs.without_rules()}
     for rule, _ in needs.protocol.ir.rules:
         if rule not in shown:
             minimizer.remove(rule)
+    yield "rules"
 
 
 def steps_to_keep(needs: Needs) -> list[WrongStep]:
     """The steps of all links, examples and rules, except those that the proof inherits."""
-    direct = [Question(o, (lemma,)) for o in needs.outcomes for lemma in needs.used_by(o)]
+    direct = [Question(link.obligation, (link.lemma,)) for link in all_links(needs)]
     found = [*map(needs.step, direct), *map(needs.example, needs.stated), *needs.without_rules()]
     steps = {step.question: step.as_data() for step in found if step is not None}
     inherited = inherited_steps(needs.protocol)
@@ -146,17 +158,19 @@ def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
     needs, prover = Needs(protocol), Prover(protocol, frozenset(), Limits())
     still_open = [] if only_steps else find_supports(needs, Search(prover, seeds))
     end = time.process_time() + seconds
-    find_steps(needs, Minimizer(needs, prover, lambda: time.process_time() > end, max(seeds, SEEDS)), not only_steps)
+    minimizer = Minimizer(needs, prover, lambda: time.process_time() > end, max(seeds, SEEDS))
+    for part in find_steps(needs, minimizer, may_drop=not only_steps):
+        # Write after each part, so that an interrupt loses little.
+        if not only_steps:
+            outcomes = worth_keeping(protocol, [*needs.outcomes.values(), *still_open])
+            write_file(ledger_of(protocol), ledger_text(protocol, outcomes, prover.limits.seed))
+        write_file(steps_file_of(protocol), steps_text(protocol, steps_to_keep(needs)))
+        links = all_links(needs)
+        click.echo(f"{part}: {sum(link.needed for link in links)} of {len(links)} uses of a lemma are shown to be needed")
+    if unused := redundant(protocol, needs.outcomes):
+        click.echo(f"redundant (no obligation of another lemma uses them): {', '.join(unused)}")
     if not only_steps:
-        outcomes = [*needs.outcomes.values(), *still_open]
-        if unused := redundant(protocol, needs.outcomes):
-            click.echo(f"redundant (no obligation of another lemma uses them): {', '.join(unused)}")
-        write_file(ledger_of(protocol), ledger_text(protocol, worth_keeping(protocol, outcomes), prover.limits.seed))
-        click.echo(f"{ledger_of(protocol)}: {len(needs.outcomes)} of {len(outcomes)} obligations proved")
-    write_file(steps_file_of(protocol), steps_text(protocol, steps_to_keep(needs)))
-    links = [needs.link(o, lemma) for o in needs.outcomes for lemma in needs.used_by(o)]
-    needed = sum(link.needed for link in links)
-    click.echo(f"{steps_file_of(protocol)}: a step shows {needed} of {len(links)} uses of a lemma to be needed")
+        click.echo(f"{ledger_of(protocol)}: {len(needs.outcomes)} of {len(needs.outcomes) + len(still_open)} obligations proved")
 
 
 if __name__ == "__main__":

@@ -1,30 +1,28 @@
-"""Keeps `proofs/README.md` and `proofs/raft.svg` up to date: run `python -m proofs.study`.
+"""Writes a page of lemmas for each shipped proof, and `raft.svg`: run `python -m proofs.study`.
 
-The page takes each lemma's sentence, reason and formula from the code, and the lemmas that it needs from the ledger. The picture shows the
-same graph; its boxes lead to the sections of the page.
+A page takes each lemma's sentence, reason and formula from the code, the lemmas that it uses from
+the ledger, and which of them it needs from the file of steps. The picture shows Raft's lemmas as a
+graph; its boxes lead to the sections of the page.
 """
 
 from __future__ import annotations
 
-import ast
-import inspect
 import re
-import textwrap
+from collections.abc import Collection, Iterator
 from pathlib import Path
 
-from model_check.prove.graph import Graph, proof_graph, to_svg
+from model_check.prove.graph import proof_graph, to_svg
 from model_check.prove.ledger import ledger_of, read_ledger
-from model_check.prove.obligations import IMPLICATION, Obligation
+from model_check.prove.needs import Needs
+from model_check.prove.obligations import Obligation
 from model_check.prove.prover import Support
-from proofs import OF_THE_PAPERS, shipped_proof
+from proofs import OF_THE_PAPERS, SHIPPED, shipped_proof
+from proofs.catalogue import Entry, Related, Rule, rules, topics
 from spec.language import IonianError, Protocol
 
 HERE = Path(__file__).parent
 README, PICTURE = HERE / "README.md", HERE / "raft.svg"
 PROOFS: dict[str, type[Protocol]] = {name: shipped_proof(name) for name in OF_THE_PAPERS}
-BEGIN, END = "<!-- from the code and the ledger -->", "<!-- end -->"
-
-_HEADING = re.compile(rf"^### `(\w+)`\n\n(?:{BEGIN}\n.*?{END}\n\n)?", flags=re.MULTILINE | re.DOTALL)
 
 
 def supports(protocol: type[Protocol]) -> dict[Obligation, tuple[Support, ...]]:
@@ -35,51 +33,80 @@ def supports(protocol: type[Protocol]) -> dict[Obligation, tuple[Support, ...]]:
     return {obligation: hint.support for obligation, hint in found.items()}
 
 
-def refreshed(text: str) -> str:
-    """The page with everything renewed that comes from code and ledgers; IonianError for a heading that names no lemma."""
-    graphs = [(protocol, proof_graph(protocol, supports(protocol))) for protocol in PROOFS.values()]
-
-    def section(found: re.Match[str]) -> str:
-        lemma = found[1]
-        for protocol, graph in graphs:
-            if lemma in graph:
-                return f"### `{lemma}`\n\n{BEGIN}\n{block(protocol, graph, lemma)}{END}\n\n"
-        raise IonianError(f"{README}: the heading `{lemma}` does not name a lemma")
-
-    return _HEADING.sub(section, text)
+def page_of(name: str) -> Path:
+    """The file with the lemmas of a shipped proof."""
+    return HERE / f"{name}.md"
 
 
-def block(protocol: type[Protocol], graph: Graph, lemma: str) -> str:
-    """A lemma's sentence and reason; folded away, its formula and the lemmas that it needs."""
-    says, _, why = next(p.doc for p in protocol.ir.properties if p.name == lemma).partition("\n\n")
-    needs: dict[str, list[str]] = {}
-    for other in graph[lemma]:
-        for action in graph.edges[lemma, other]["actions"]:
-            needs.setdefault(action, []).append(f"[`{other}`](#{other})")
-    uses = "\n".join(f"- {'Follows from' if action == IMPLICATION else f'`{action}` needs'} {', '.join(links)}." for action, links in needs.items())
-    folded = [f"<details><summary>{'Formula and dependencies' if uses else 'Formula'}</summary>", f"```python\n{formula(protocol, lemma)}\n```"]
-    return "\n\n".join(part for part in (f"**{says}**", why, *folded, uses, "</details>") if part) + "\n"
+def anchor(heading: str) -> str:
+    """The anchor that GitHub gives a heading."""
+    return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
 
 
-def formula(protocol: type[Protocol], lemma: str) -> str:
-    """The body of a lemma's method as it stands in the code, without its docstring."""
-    text = textwrap.dedent(inspect.getsource(getattr(protocol, lemma)))
-    method = ast.parse(text).body[0]
-    assert isinstance(method, ast.FunctionDef)
-    return textwrap.dedent("\n".join(text.splitlines()[method.body[1].lineno - 1 :]))
+def page(name: str) -> str:
+    """The text of a shipped proof's page."""
+    needs = Needs(shipped_proof(name))
+    by_topic, known_rules = topics(needs), rules(needs)
+    headings = [*by_topic, *(["the rules"] if known_rules else [])]
+    parts = [
+        f"# The lemmas of {needs.protocol.ir.name.removesuffix('Proof')}",
+        "Written by `python -m proofs.study`. [How to read this page](README.md#how-to-read-a-lemma). "
+        f"For a step that goes wrong without a lemma: `ionian prove {name} --why LEMMA`.",
+        " · ".join(f"[{heading}](#{anchor(heading)})" for heading in headings),
+    ]
+    for topic, entries in by_topic.items():
+        parts.append(f"## {topic[0].upper()}{topic[1:]}")
+        for entry in entries:
+            parts += _section(entry, needs.stated)
+    if known_rules:
+        parts.append("## The rules")
+    for rule in known_rules:
+        parts += _rule(rule)
+    return "\n\n".join(filter(None, parts)) + "\n"
 
 
-def picture(text: str) -> str:
-    """The graph of Raft's lemmas as SVG; a box leads to its section in the page, whose text is given."""
-    graph = proof_graph(PROOFS["raft"], supports(PROOFS["raft"]))
-    return to_svg(graph, {lemma: f"{README.name}#{lemma}" for lemma in _HEADING.findall(text)})
+def _section(entry: Entry, lemmas: Collection[str]) -> Iterator[str]:
+    """The paragraphs of a lemma. Its formula is folded away."""
+
+    def linked(name: re.Match[str]) -> str:
+        return f"[{name[0]}](#{name[1]})" if name[1] in lemmas else name[0]
+
+    lines = [f"- {word} {_listed(related)}." for word, related in entry.relations.items()]
+    lines += [f'- Rests on the rule ["{rule}"](#rule-{anchor(rule)}).' for rule in entry.rules]
+    yield f"### `{entry.name}`"
+    yield f"**{entry.says}**" if entry.says else ""
+    yield re.sub(r"`(\w+)`", linked, entry.reason)
+    yield "\n".join(lines)
+    yield f"<details><summary>Formula</summary>\n\n```python\n{entry.formula}\n```\n\n</details>"
+
+
+def _rule(rule: Rule) -> Iterator[str]:
+    yield f"### Rule: {rule.written}"
+    yield " ".join(rule.comments)
+    yield f"Without it, a step breaks {_listed(rule.breaks)}."
+
+
+def _listed(related: list[Related]) -> str:
+    links = []
+    for other in related:
+        actions = f" (in {', '.join(other.actions)})" if other.actions else ""
+        links.append(f"[`{other.name}`](#{other.name}){actions}")
+    return ", ".join(links)
+
+
+def picture() -> str:
+    """The graph of Raft's lemmas as SVG. A box leads to its section in the page."""
+    protocol = PROOFS["raft"]
+    graph = proof_graph(protocol, supports(protocol))
+    names = [part.name for part in (*protocol.ir.safety_properties, *protocol.ir.refinements)]
+    return to_svg(graph, {name: f"{page_of('raft').name}#{name}" for name in names})
 
 
 def main() -> None:
-    """Write the page and the picture."""
-    text = refreshed(README.read_text(encoding="utf-8"))
-    README.write_text(text, encoding="utf-8")
-    PICTURE.write_text(picture(text), encoding="utf-8")
+    """Write the pages and the picture."""
+    for name in SHIPPED:
+        page_of(name).write_text(page(name), encoding="utf-8")
+    PICTURE.write_text(picture(), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -17,6 +17,8 @@ Also in this folder:
 - `levels.py`, `play.py`: the levels of the game, and their pages.
 - `behaviours.py`, `recorded.py`: the run of an address, and branching off a recorded run.
 - `graph.py`, `history.py`: drawings of the next states, and of a history.
+- `landmarks.py`: ways to the spec's witnesses, for a graph that is too large to draw.
+- `lemmas.py`: the lemmas of the protocol's proof, and which of them a run breaks first.
 - `search.py`: the shortest way to a violation.
 - `files.py`: what can be opened and saved.
 """

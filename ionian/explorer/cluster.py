@@ -37,13 +37,17 @@ class Badge:
 
 @dataclass(frozen=True)
 class Fact:
-    """A variable's value. `hue` is the colour of a term, 0 for none; `empty` says that there is nothing to see."""
+    """A variable's value. `hue` is the colour of a term, 0 for none; `empty` says that there is nothing to see.
+
+    A `passing` fact is a set that a node holds only for a while, such as the votes of a candidate. It is not shown while it is empty.
+    """
 
     label: str
     value: str
     doc: str
     hue: int = 0
     empty: bool = False
+    passing: bool = False
 
 
 @dataclass(frozen=True)
@@ -156,7 +160,7 @@ class _Painter:
         type_ = variable.value_type
         empty = value is None or (isinstance(type_, SetType) and not value)
         hue = _hue(value) if isinstance(type_, SortType) and type_ in self.coloured else 0
-        return Fact(words(variable.name), brief(value), variable.doc, hue, empty)
+        return Fact(words(variable.name), brief(value), variable.doc, hue, empty, variable.kind == "volatile" and isinstance(type_, SetType))
 
     def _log(self, variable: ir.Variable, value: Any, marker: ir.Variable | None, element: Any) -> Log:
         covered = int(self.state[marker.name][element]) if marker else 0

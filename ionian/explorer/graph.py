@@ -12,6 +12,8 @@ import networkx as nx
 from ionian.explorer.address import Address, read_number
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster
+from ionian.explorer.landmarks import Landmark, landmarks
+from ionian.explorer.steps import words
 from ionian.explorer.view import truths_at
 from ionian.report.lanes import readable
 from model_check.behaviour.evaluation import successors
@@ -27,11 +29,12 @@ _LETTER, _LINE, _PADDING, _GAP, _LONGEST = 7.3, 16, 8, 64, 34
 
 @dataclass(frozen=True)
 class Box:
-    """A state in the drawing. `broken` names the invariants that are false there."""
+    """A state in the drawing. `broken` names the invariants that are false there, `reaches` a witness that becomes true."""
 
     number: int
     lines: tuple[str, ...]
     broken: str
+    reaches: str
     x: int
     y: int
     width: int
@@ -43,12 +46,16 @@ def graph_view(behaviours: Behaviours, address: Address, source: str, target: st
     protocol, trace = behaviours.protocol(address), behaviours.trace(address).until(address.at)
     graph, lanes = _neighbourhood(protocol, trace.states[-1]), Lanes(protocol)
     graph.nodes[0]["arrival"] = trace
+    marks = {} if graph.graph["complete"] else _add_ways(protocol, graph, landmarks(protocol, trace.states[-1]))
     culprit = _mark_broken(protocol, graph)
     first = read_number("source", source or "0", 0, len(graph) - 1)
     last = read_number("target", target, 0, len(graph) - 1) if target else None
     way = nx.shortest_path(graph, first, last) if last is not None and nx.has_path(graph, first, last) else []
     if culprit and not target and not first:
         way, last = [*nx.shortest_path(graph, 0, culprit[0]), culprit[1]], culprit[1]
+    elif marks and not target and not first:
+        last = next(iter(marks.values()))
+        way = nx.shortest_path(graph, 0, last)
     boxes = _boxes(graph, lanes, trace.initial, way)
     captions = {(a, b): readable(lanes.caption(step, graph.nodes[a]["state"], graph.nodes[b]["state"])) for a, b, step in graph.edges(data="step")}
     on_way, approach = list(pairwise(way)), list(pairwise(nx.shortest_path(graph, 0, first)))
@@ -66,7 +73,8 @@ def graph_view(behaviours: Behaviours, address: Address, source: str, target: st
         "source": first,
         "target": last,
         "way": way,
-        "asked": bool(target),
+        "asked": bool(target) or not culprit,
+        "marks": marks,
         "broken": next(filter(None, (graph.edges[edge]["broken"] for edge in on_way)), ""),
         "captions": [captions[edge] for edge in on_way],
         "walk": behaviours.address_of(address, trace.initial, steps).go(address.at + len(approach)),
@@ -96,6 +104,24 @@ def _neighbourhood(protocol: Protocol, start: State) -> nx.DiGraph[int]:
     return graph
 
 
+def _add_ways(protocol: Protocol, graph: nx.DiGraph[int], found: tuple[Landmark, ...]) -> dict[str, int]:
+    """Add the states on the ways to some witnesses. Returns the number of the state for each."""
+    numbers = {state: number for number, state in graph.nodes(data="state")}
+    marks = {}
+    for landmark in found:
+        number = 0
+        for step, after in landmark.way:
+            if after not in numbers:
+                numbers[after] = len(graph)
+                arrival = Trace(Origin.of(protocol), graph.nodes[number]["state"], ((step, after),))
+                graph.add_node(numbers[after], state=after, arrival=arrival)
+            graph.add_edge(number, numbers[after], step=step)
+            number = numbers[after]
+        marks[words(landmark.witness)] = number
+        graph.nodes[number].setdefault("reaches", words(landmark.witness))
+    return marks
+
+
 def _mark_broken(protocol: Protocol, graph: nx.DiGraph[int]) -> tuple[int, int] | None:
     """Note the properties that are false in each state and after each step. Returns the nearest step that breaks one."""
 
@@ -118,7 +144,8 @@ def _boxes(graph: nx.DiGraph[int], lanes: Lanes, initial: State, way: list[int])
         labels = {n: _label(lanes, initial, graph.nodes[n]["arrival"]) for n in column}
         y, width = _LINE, round(min(_LONGEST, max(len(line) for lines in labels.values() for line in lines)) * _LETTER) + 2 * _PADDING
         for n in sorted(column, key=lambda n: -1 if n in way else fmean([boxes[before].y for before in graph.predecessors(n) if before in boxes] or [0])):
-            boxes[n] = Box(n, labels[n], graph.nodes[n]["broken"], x, y, max(width, 2 * _GAP), (len(labels[n]) + 1) * _LINE + _PADDING)
+            node = graph.nodes[n]
+            boxes[n] = Box(n, labels[n], node["broken"], node.get("reaches", ""), x, y, max(width, 2 * _GAP), (len(labels[n]) + 1) * _LINE + _PADDING)
             y += boxes[n].height + _PADDING
         x += boxes[column[0]].width + _GAP
     return [boxes[n] for n in graph]

@@ -10,6 +10,21 @@ from spec.raft import Node, Role
 
 
 @dataclass(frozen=True)
+class Sequel:
+    """The second part of a level, once its property is broken: the player sees the harm.
+
+    Attributes:
+        task: What to do next.
+        is_over: Whether the level is done in a state.
+        actions: The actions that are enough for it.
+    """
+
+    task: str
+    is_over: Callable[[State], bool]
+    actions: tuple[str, ...]
+
+
+@dataclass(frozen=True)
 class Level:
     """A task.
 
@@ -23,6 +38,7 @@ class Level:
         rule: The rule that makes the task impossible; empty if it is possible.
         start: The captions of the steps that have already happened.
         dead_end: Why the task cannot be done from a state any more. Empty if it can, or if only a search can tell.
+        sequel: What remains to do after the goal.
     """
 
     title: str
@@ -34,6 +50,7 @@ class Level:
     rule: str = ""
     start: tuple[str, ...] = ()
     dead_end: Callable[[State], str] = lambda _: ""
+    sequel: Sequel | None = None
 
 
 def _contenders(state: State) -> tuple[set[Node], set[Node]]:
@@ -55,6 +72,12 @@ def _no_leader(state: State) -> str:
 def _no_rival(state: State) -> str:
     standing, free = _contenders(state)
     return "" if len(standing | free) > 1 else "You need two candidates. A node can stand for term 1 only before it hears of term 1, and only once."
+
+
+def _is_overwritten(state: State) -> bool:
+    """Whether a committed entry is in no log any more."""
+    stored = {entry for _, log in state.log.items() for entry in log.entries}
+    return not stored.issuperset(state.committed.entries)
 
 
 def _elected(node: str, voter: str, term: int) -> tuple[str, ...]:
@@ -186,10 +209,10 @@ _RAFT = (
         "Figure 8",
         "This is the famous one, Figure 8 of the Raft paper. n1 wrote v1 in term 1, n2 wrote v2 in term 2, each alone. Now n1 leads again, in term 3, and can "
         "copy its old v1 to n3. Then two of three nodes have v1.",
-        "Try to let n1 commit v1. Then make n2, which does not have v1, the leader of term 4.",
+        "Try to let n1 commit v1. Then make n2, which does not have v1, the leader of term 4, and let it overwrite v1.",
         "leader_completeness",
         _FOUR_TERMS,
-        "A majority had v1, and it was lost all the same: n2's entry is of a later term than v1, so n2 could still win. That is why a leader counts copies "
+        "A majority had v1, and now no node has it: n2's entry is of a later term than v1, so n2 could still win. That is why a leader counts copies "
         "only for entries of its own term. Earlier entries are committed together with the next one.",
         "commit only entries of the current term",
         (
@@ -202,6 +225,12 @@ _RAFT = (
             "n1 sends AppendEntries: no entries",
             "n1 → n3 AppendEntries, term 3: no entries",
             "n3 → n1 refuses AppendEntries",
+        ),
+        sequel=Sequel(
+            "v1 is committed, and the new leader lacks it. Play on until no node has v1: let n2 send AppendEntries. A node refuses the first one; "
+            "deliver its answer, and n2 can send v2 to both.",
+            _is_overwritten,
+            ("append_entries", "handle_append_entries", "handle_append_reply"),
         ),
     ),
 )

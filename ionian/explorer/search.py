@@ -14,12 +14,14 @@ from multiprocessing.connection import Connection
 from ionian.cli.common import rebuild
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
-from model_check.behaviour.trace import Origin
+from ionian.explorer.levels import Sequel
+from model_check.behaviour.evaluation import outcome
+from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.wording import counted
 from model_check.explore.check import Result, check
 from model_check.explore.contract import Progress
 from model_check.explore.rule_removal import EXPERIMENTS, Experiment, run_experiment
-from spec.language import IonianError, Protocol, Scope
+from spec.language import IonianError, Protocol, Scope, State, Step
 from spec.language.values import rule_id
 
 _SPAWN = multiprocessing.get_context("spawn")
@@ -39,10 +41,10 @@ class Ended:
 class Search:
     """A search that runs. `progress` has its latest figures, None while the checker is being compiled. `ended` has its result.
 
-    `goal` is the property to break; empty for any.
+    `goal` is the property to break; empty for any. With a `sequel`, the run goes on to its end.
     """
 
-    def __init__(self, protocol: Protocol, address: Address, goal: str = "") -> None:
+    def __init__(self, protocol: Protocol, address: Address, goal: str = "", sequel: Sequel | None = None) -> None:
         self.address, self.goal = address, goal
         self.experiment = experiment_for(protocol, address)
         self.began = time.monotonic()
@@ -51,7 +53,7 @@ class Search:
         self._pipe, theirs = _SPAWN.Pipe(duplex=False)
         # A protocol cannot be sent to a process, but it can be built again there.
         origin = replace(Origin.of(protocol), protocol=None)
-        self._process = _SPAWN.Process(target=_search, args=(origin, address, self.experiment, goal, theirs), daemon=True)
+        self._process = _SPAWN.Process(target=_search, args=(origin, address, self.experiment, goal, sequel, theirs), daemon=True)
         self._process.start()
         theirs.close()
 
@@ -92,7 +94,7 @@ def experiment_for(protocol: Protocol, address: Address) -> Experiment | None:
     return next((e for e in known if not e.quorums and rule_id(e.rule) == address.without[0]), None)
 
 
-def _search(origin: Origin, address: Address, experiment: Experiment | None, goal: str, pipe: Connection) -> None:
+def _search(origin: Origin, address: Address, experiment: Experiment | None, goal: str, sequel: Sequel | None, pipe: Connection) -> None:
     """The process: search, and send figures, then the end."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for the server, which ends this process
     try:
@@ -102,6 +104,10 @@ def _search(origin: Origin, address: Address, experiment: Experiment | None, goa
             result = _soon(lambda engine, progress: run_experiment(protocol, experiment, _WORKERS, progress, engine).result, pipe)
         else:
             result = _from_here(behaviours, address, experiment, goal, pipe)
+        if sequel is not None:
+            # Messages of a leader that has restarted may still do the harm, with no property left to break.
+            start = result.trace or behaviours.trace(address).until(address.at)
+            result = replace(result, trace=play_on(behaviours.protocol(address), start, sequel) or result.trace)
         pipe.send(_end(behaviours, address, goal, result))
     except IonianError as error:
         pipe.send(Ended(None, str(error)))
@@ -119,6 +125,22 @@ def _from_here(behaviours: Behaviours, address: Address, experiment: Experiment 
     known = experiment.constraints if experiment is not None else ()
     found = search(known)
     return found if found.trace is not None or not known else search(())
+
+
+def play_on(protocol: Protocol, trace: Trace, sequel: Sequel) -> Trace | None:
+    """A run with the fewest further steps of a sequel's actions that end it. None if there are none."""
+    actions = [protocol.ir.action(name) for name in sequel.actions]
+    ways: dict[State, tuple[tuple[Step, State], ...]] = {trace.states[-1]: ()}
+    states = list(ways)
+    for state in states:
+        if sequel.is_over(state):
+            return replace(trace, steps=(*trace.steps, *ways[state]))
+        for step in (step for action in actions for step in protocol.choices(action, state)):
+            after = outcome(protocol, state, step)
+            if isinstance(after, State) and after not in ways:
+                ways[after] = (*ways[state], (step, after))
+                states.append(after)
+    return None
 
 
 def _soon(search: Callable[[str, Callable[[Progress], None]], Result], pipe: Connection) -> Result:

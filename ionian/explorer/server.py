@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import hashlib
+import html
 import importlib.resources
+import re
 import socket
 from contextlib import suppress
 from functools import partial
@@ -24,10 +26,11 @@ from ionian.explorer.files import LARGEST_FILE, TOO_LARGE, Opened, open_file, sa
 from ionian.explorer.graph import graph_view
 from ionian.explorer.guard import guard
 from ionian.explorer.history import history_view
+from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.play import Game, Task
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.search import Search
-from ionian.explorer.view import recorded_view, view
+from ionian.explorer.view import proof_view, recorded_view, view
 from spec.language import IonianError, Protocol
 
 _MOST_FILES = 8
@@ -41,6 +44,7 @@ def application(site: Site, host: str = "127.0.0.1") -> Starlette:
     # A level of the game has the same pages as the protocol.
     places = (site.home, f"{site.home}/play/{{level:int}}")
     routes = [Route(f"{place}{page}", answer, methods=["GET", "POST"] if page == "/search" else ["GET"]) for place in places for page, answer in pages.items()]
+    routes += [Route(f"{site.home}/lemmas", site.all_lemmas)]
     routes += [Route("/file/{digest}", site.opened_file), Route("/file/{digest}/run.{kind}", site.save)]
     routes += [Route(f"{site.home}/play{end}", lambda _: RedirectResponse(f"{site.home}/play/1", 303)) for end in ("", "/")]
     routes += [Route("/", lambda _: site.lead(site.home, Address.of(site.protocol)))]
@@ -78,6 +82,7 @@ class Site:
         self.opened: dict[str, tuple[str, Opened]] = {}
         """The latest files with their names, by the digest of their contents."""
         self.behaviours, self.game = Behaviours(protocol), Game(protocol)
+        self.lemmas = Lemmas(protocol)
         self.running: Search | None = None
         own, report = (importlib.resources.files(package) for package in ("ionian.explorer", "ionian.report"))
         self.assets = {
@@ -87,6 +92,8 @@ class Site:
         }
         loader = PackageLoader("ionian.explorer", "pages")
         self.templates = Environment(loader=loader, autoescape=True, undefined=StrictUndefined, trim_blocks=True, lstrip_blocks=True)
+        self.templates.globals["has_lemmas"] = self.lemmas.exist
+        self.templates.filters["prose"] = _prose
         # Browsers keep style and script until this changes, so that a step is one request.
         self.templates.globals["version"] = _digest(b"".join(file.read_bytes() for file, _ in self.assets.values()))
 
@@ -116,7 +123,17 @@ class Site:
     async def state(self, request: Request) -> Response:
         """The page of a state."""
         here, task, _ = self.place(request)
-        return self.page("level.html" if task else "explore.html", here=here, **view(self.behaviours, self.address(request, request.query_params), task))
+        address = self.address(request, request.query_params)
+        contents = view(self.behaviours, address, task)
+        broken = [truth for truth in (*contents["must_hold"], contents["ends"]) if truth and truth.explanation]
+        contents |= proof_view(self.lemmas, self.behaviours, address, broken)
+        return self.page("level.html" if task else "explore.html", here=here, **contents)
+
+    async def all_lemmas(self, request: Request) -> Response:
+        """The lemmas of the protocol's proof."""
+        if not self.lemmas.exist:
+            raise IonianError(f"{self.protocol.ir.name} has no lemmas; docs/prove-a-spec.md shows how to write them")
+        return self.page("lemmas.html", **self.lemmas.page)
 
     async def graph(self, request: Request) -> Response:
         """The states that follow a state."""
@@ -144,7 +161,8 @@ class Site:
             if "cancel" not in request.query_params:
                 address = self.address(request, request.query_params)
                 self.behaviours.trace(address)  # refuses an address that does not work
-                self.running = Search(self.behaviours.protocol(address), address, task.level.goal if task and task.rule else "")
+                goal, sequel = (task.level.goal, task.level.sequel) if task and task.rule else ("", None)
+                self.running = Search(self.behaviours.protocol(address), address, goal, sequel)
             return RedirectResponse(request.url.path, 303)
         if self.running is None:
             return RedirectResponse(here, 303)
@@ -217,6 +235,11 @@ class Site:
         """Say that there is no such page."""
         message = f"This server shows {self.protocol.ir.name}. To explore another protocol, start another one: ionian explore SPEC"
         return self.page("error.html", 404, title="There is no such page", message=message)
+
+
+def _prose(text: str) -> str:
+    """A docstring as HTML: what stands in backticks is code."""
+    return re.sub(r"`([^`]+)`", r"<code>\1</code>", html.escape(text))
 
 
 def _digest(data: bytes) -> str:

@@ -9,6 +9,7 @@ from typing import Any
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster, own_drawing
+from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.play import Task
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.steps import Possible, steps_from, words
@@ -45,6 +46,8 @@ def view(behaviours: Behaviours, address: Address, task: Task | None = None) -> 
     at_end = truths if address.at == address.length else list(truths_at(protocol, whole))
     goal = words(task.level.goal) if task else ""
     ends = min((t for t in at_end if t.explanation), key=lambda t: t.name != goal, default=None)
+    reached = any(t.name == goal and t.holds is t.witness for t in truths)
+    sequel = task.level.sequel if task else None
     return {
         **_cluster(behaviours, address),
         "must_hold": [t for t in truths if not t.witness],
@@ -58,9 +61,24 @@ def view(behaviours: Behaviours, address: Address, task: Task | None = None) -> 
         "starts": len(protocol.initial_states()) if not address.length else 1,
         "task": task,
         "first": task.start.length if task else 0,
-        "done": any(t.name == goal and t.holds is t.witness for t in truths),
+        "done": sequel.is_over(whole.states[address.at]) if sequel else reached,
+        "sequel": sequel.task if sequel and reached else "",
         "lost": task.level.dead_end(whole.states[address.at]) if task else "",
         "locked": _locked(behaviours, address, task.rule) if task and task.rule and not address.without else [],
+    }
+
+
+def proof_view(lemmas: Lemmas, behaviours: Behaviours, address: Address, broken: Sequence[Truth]) -> dict[str, Any]:
+    """What the proof says about broken properties: their lemmas, and the first false lemma."""
+    if not broken or not lemmas.exist:
+        return {"lemmas_of": {}, "first_false": None}
+    first = lemmas.first_false(behaviours.protocol(address), behaviours.trace(address))
+    rows = behaviours.diagram(address.go(address.length)).rows
+    names = [truth.explanation.property for truth in broken if truth.explanation]
+    return {
+        "lemmas_of": {name: lemmas.below(name) for name in names},
+        "first_false": first,
+        "first_false_caption": readable(rows[first.at].caption) if first else "",
     }
 
 
@@ -129,14 +147,17 @@ def broken_by_loop(protocol: Protocol, trace: Trace) -> str:
 
 
 def truths_at(protocol: Protocol, trace: Trace) -> Iterator[Truth]:
-    """Every property and witness, with its value at the end of a trace."""
+    """Every property and witness, with its value at the end of a trace. If all properties hold: also the first false lemma."""
     state = trace.states[-1]
     before = trace.states[-2] if trace.steps else state
-    for prop in protocol.ir.properties:
-        if prop.kind not in ("invariant", "action_property", "witness") or prop.topic:
+    is_broken = False
+    for prop in sorted(protocol.ir.properties, key=lambda prop: bool(prop.topic)):
+        if prop.kind not in ("invariant", "action_property", "witness") or (prop.topic and is_broken):
             continue
         pair = (before, state) if prop.on_step else (state,)
         with guarded(protocol, f"property `{prop.name}`", state):
             holds = protocol.holds(prop, *pair) if trace.steps or not prop.on_step else prop.kind != "witness"
         reason = None if holds or prop.kind == "witness" else explain(protocol, prop.name, *pair)
-        yield Truth(words(prop.name), first_line(prop.doc), prop.kind == "witness", holds, reason)
+        is_broken |= reason is not None
+        if reason or not prop.topic:
+            yield Truth(words(prop.name), first_line(prop.doc), prop.kind == "witness", holds, reason)

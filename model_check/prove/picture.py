@@ -159,7 +159,7 @@ def draw(graph: Graph, topics: Sequence[str], links: Mapping[str, str]) -> str:
             f'<svg xmlns="http://www.w3.org/2000/svg" width="{_WIDTH}" height="{height:.0f}" viewBox="0 0 {_WIDTH} {height:.0f}">',
             f"<style>{_STYLE}</style>",
             '<rect class="paper" width="100%" height="100%"/>',
-            f'<text class="title" x="12" y="24">{escape(graph.graph["name"])}: each lemma, and the lemmas that it needs</text>',
+            f'<text class="title" x="12" y="24">{escape(graph.graph["name"])}: each lemma, and the lemmas that it uses</text>',
             *bands,
             *(_line(place[one], place[other], other == target, colour[graph.nodes[target]["topic"]]) for one, other, target in segments),
             *(_box(graph, place[name], name, colour[graph.nodes[name]["topic"]], links.get(name, "")) for name in graph),
@@ -191,7 +191,7 @@ def _box(graph: Graph, place: tuple[float, float], name: str, colour: str, link:
     (x, y), width = place, _width(name)
     needs = ", ".join(graph[name]) or "no other lemma"
     shown = (
-        f"<title>{escape(graph.nodes[name]['doc'])}&#10;Needs {escape(needs)}.</title>"
+        f"<title>{escape(graph.nodes[name]['doc'])}&#10;Uses {escape(needs)}.</title>"
         f'<rect class="paper" x="{x - width / 2:.0f}" y="{y - _BOX / 2:.0f}" width="{width:.0f}" height="{_BOX}" rx="5" stroke="{colour}" stroke-width="1.4"/>'
         f'<text x="{x:.0f}" y="{y + 4:.0f}" text-anchor="middle">{escape(name)}</text>'
     )

@@ -99,7 +99,7 @@ def test_the_command_prints_the_suggestion_as_shown(capsys: pytest.CaptureFixtur
 def test_the_command_writes_the_graph(load_spec: Load, tmp_path: Path) -> None:
     file = inspect.getfile(proof(load_spec, BEGIN, DECISION, VOTES))
     assert run(["prove", f"{file}:TwoPhaseCommitProof", "--jobs", "1", "--graph", str(tmp_path / "g.svg")]) == 0
-    assert re.search(r"Needs [^<]*\bcommits_follow_the_decision\b.*>consistency</text>", (tmp_path / "g.svg").read_text()), "in the tooltip of its box"
+    assert re.search(r"Uses [^<]*\bcommits_follow_the_decision\b.*>consistency</text>", (tmp_path / "g.svg").read_text()), "in the tooltip of its box"
 
 
 def test_candidates_without_suggest_are_refused(capsys: pytest.CaptureFixture[str]) -> None:

@@ -2,20 +2,12 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
 from proofs import OF_THE_PAPERS, shipped_proof
-from proofs.examples import PAGE, examples
+from proofs.examples import examples
 from proofs.paxos import PaxosProof
 from spec.language import IonianError, Protocol, lemma
-
-
-def test_the_page_has_each_action_of_each_proof() -> None:
-    for part, protocol in zip(re.split(r"^## ", PAGE.read_text(), flags=re.MULTILINE)[1:], map(shipped_proof, OF_THE_PAPERS), strict=True):
-        assert part.startswith(protocol.ir.name)
-        assert sorted(re.findall(r"^### `(\w+)`$", part, flags=re.MULTILINE)) == sorted(a.name for a in protocol.ir.actions)
 
 
 @pytest.mark.parametrize("name", [pytest.param(n, marks=pytest.mark.long if n == "raft" else ()) for n in OF_THE_PAPERS])

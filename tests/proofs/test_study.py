@@ -1,26 +1,34 @@
-"""The pages about the proofs: every lemma has its section, and what they take from code and ledger is up to date."""
+"""The pages about the proofs: each step of the argument links what it rests on, and the lists of lemmas are up to date."""
 
 from __future__ import annotations
 
 import re
 import shlex
 from collections.abc import Iterator
-from pathlib import Path
+from functools import cache
 from xml.etree import ElementTree
 
+import networkx as nx
 import pytest
 
 from ionian.cli.main import run
-from proofs.study import BEGIN, END, PICTURE, PROOFS, README, formula, picture, refreshed
-from spec.language import IonianError, Scope, ir
+from model_check.prove.graph import proof_graph
+from model_check.prove.needs import Needs
+from proofs import SHIPPED, shipped_proof
+from proofs.catalogue import formula
+from proofs.study import PICTURE, PROOFS, README, anchor, page, page_of, picture, supports
+from spec.language import Scope, ir
 from spec.raft import Raft
 from tests.figure_8 import follow
 
 TEXT = README.read_text(encoding="utf-8")
-OWN_WORDS = re.sub(rf"{BEGIN}.*?{END}", "", TEXT, flags=re.DOTALL)
-HEADINGS = re.findall(r"^### `(\w+)`$", TEXT, flags=re.MULTILINE)
-LEMMAS = [p.name for protocol in PROOFS.values() for p in protocol.ir.properties if p.topic]
-PROPERTIES = [p.name for protocol in PROOFS.values() for p in protocol.ir.properties]
+ARGUMENTS = {
+    "Election safety": ("raft", "election_safety"),
+    "Log matching": ("raft", "log_matching"),
+    "Leader completeness": ("raft", "leader_completeness"),
+    "State machine safety": ("raft", "state_machine_safety"),
+    "Agreement in Paxos": ("paxos", "agreement"),
+}
 
 
 FIGURE_8 = (
@@ -90,35 +98,70 @@ def known_names(protocol: ir.ProtocolIR) -> Iterator[str]:
 KNOWN = {name for protocol in PROOFS.values() for name in known_names(protocol.ir)} | {"is_quorum", "leader_commit"}
 
 
-def test_what_stands_under_the_headings_is_what_code_and_ledger_say() -> None:
-    assert refreshed(TEXT) == TEXT, "bring proofs/README.md up to date: python -m proofs.study"
+@cache
+def needs_of(name):
+    return Needs(shipped_proof(name))
+
+
+@pytest.mark.parametrize("name", [pytest.param(n, marks=() if n in ("voting", "paxos") else pytest.mark.slow) for n in SHIPPED])
+def test_a_page_is_up_to_date_and_has_every_lemma_once(name: str) -> None:
+    text = page_of(name).read_text(encoding="utf-8")
+    is_current = page(name) == text
+    assert is_current, "run: python -m proofs.study"
+    assert sorted(re.findall(r"^### `(\w+)`$", text, flags=re.MULTILINE)) == sorted(needs_of(name).stated)
+    assert f"]({name}.md)" in TEXT
 
 
 def test_the_picture_is_up_to_date_and_its_boxes_lead_to_the_lemmas() -> None:
     text = PICTURE.read_text(encoding="utf-8")
-    assert picture(TEXT) == text, "bring proofs/raft.svg up to date: python -m proofs.study"
+    is_current = picture() == text
+    assert is_current, "run: python -m proofs.study"
     links = {a.get("href") for a in ElementTree.fromstring(text).iter("{http://www.w3.org/2000/svg}a")}
-    assert {f"README.md#{p.name}" for p in PROOFS["raft"].ir.properties if p.topic} <= links
-    assert {str(link).removeprefix("README.md#") for link in links} <= set(HEADINGS)
+    assert links == {f"raft.md#{name}" for name in needs_of("raft").stated}
     assert "](raft.svg)" in TEXT
 
 
-def test_every_lemma_has_one_section() -> None:
-    assert sorted(h for h in HEADINGS if h in LEMMAS) == sorted(LEMMAS)
-    assert len(HEADINGS) == len(set(HEADINGS))
-    assert {"state_machine_safety", "election_safety", "log_matching", "leader_completeness", "leader_append_only", "agreement"} <= set(HEADINGS)
+def steps_of(heading):
+    """The lemmas and the rules that each step of an argument links."""
+    name, _ = ARGUMENTS[heading]
+    section = TEXT.split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    for step in re.split(r"^\d\. ", section, flags=re.MULTILINE)[1:]:
+        yield re.findall(rf"\[`(\w+)`\]\({name}\.md#\1\)", step), re.findall(rf'\["([^"]+)"\]\({name}\.md#rule-', step)
 
 
-def test_the_walk_begins_at_state_machine_safety_and_ends_at_votes() -> None:
-    raft = [h for h in HEADINGS if h in {p.name for p in PROOFS["raft"].ir.properties}]
-    assert raft[0] == "state_machine_safety"
-    assert raft[-2:] == ["one_vote_per_term", "votes_within_terms"]
+@pytest.mark.parametrize("heading", ARGUMENTS)
+def test_each_step_links_lemmas_of_its_property_and_a_rule_without_which_one_breaks(heading: str) -> None:
+    name, goal = ARGUMENTS[heading]
+    needs = needs_of(name)
+    below = {goal, *nx.descendants(proof_graph(needs.protocol, supports(needs.protocol)), goal)}
+    steps = list(steps_of(heading))
+    assert steps
+    for lemmas, rules in steps:
+        assert lemmas
+        assert rules
+        assert set(lemmas) <= below
+        breaking = {step.question.rule for lemma in lemmas for step in needs.without_rules(lemma)}
+        assert set(map(needs.protocol.rule_named, rules)) <= breaking, lemmas
 
 
-def test_every_section_has_a_scenario_in_words_of_its_own() -> None:
-    for section in re.split(r"^### ", OWN_WORDS, flags=re.MULTILINE)[1:]:
-        name, _, words = section.partition("\n")
-        assert len(words.strip()) > 40, name
+def test_the_argument_names_every_rule() -> None:
+    for name in ("raft", "paxos"):
+        for _, rule in PROOFS[name].ir.rules:
+            assert f'["{rule}"]({name}.md#rule-{anchor(rule)})' in TEXT
+
+
+def test_a_link_leads_to_what_its_text_names() -> None:
+    """tests/docs/test_index.py checks that the targets exist."""
+    for text, target in re.findall(r'\[([`"][^\]]+)\]\(\w+\.md#([^)]+)\)', TEXT):
+        assert target == ("rule-" if text.startswith('"') else "") + anchor(text)
+
+
+def test_the_shown_answer_of_why(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("COLUMNS", "80")
+    ((command, shown),) = re.findall(r"^\$ ionian (prove \w+ --why \w+)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE)
+    assert run(command.split()) == 0
+    printed = capsys.readouterr().out.splitlines()
+    assert [line for line in shown.splitlines() if line != "..." and line not in printed] == []
 
 
 def test_every_lemma_says_what_it_is_needed_for() -> None:
@@ -131,30 +174,14 @@ def test_every_lemma_says_what_it_is_needed_for() -> None:
                 assert len(rest.strip()) > 40, prop.name
 
 
-@pytest.mark.parametrize("words", [OWN_WORDS, *(p.doc for protocol in PROOFS.values() for p in protocol.ir.properties if p.topic)], ids=lambda w: w[:20])
+@pytest.mark.parametrize("words", [TEXT, *(p.doc for protocol in PROOFS.values() for p in protocol.ir.properties if p.topic)], ids=lambda w: w[:20])
 def test_prose_names_what_there_is(words: str) -> None:
     mentioned = set(re.findall(r"`([a-z]\w+_\w+)[`\[.]", words))
     assert mentioned <= KNOWN
 
 
-def anchor(heading: str) -> str:
-    """The anchor that GitHub gives a heading."""
-    return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
-
-
-def test_every_link_leads_to_a_section() -> None:
-    assert set(re.findall(r"\]\(#([^)]+)\)", TEXT)) <= {anchor(h) for h in re.findall(r"^#+ (.*)$", TEXT, flags=re.MULTILINE)}
-    for page in re.findall(r"\]\(([\w./-]+\.md)", TEXT + (README.parent / "trusted-base.md").read_text(encoding="utf-8")):
-        assert (README.parent / Path(page)).is_file(), page
-
-
 def test_a_formula_is_the_method_s_body() -> None:
     assert formula(PROOFS["raft"], "log_matching").startswith("return all(\n    self.log[n][j] == self.log[p][j]\n")
-
-
-def test_a_heading_that_names_no_lemma_is_refused() -> None:
-    with pytest.raises(IonianError, match="the heading `no_such_lemma` does not name a lemma"):
-        refreshed("### `no_such_lemma`\n\nProse.\n")
 
 
 @pytest.mark.parametrize(("name", "says"), [(p.name, p.doc.partition("\n")[0]) for protocol in PROOFS.values() for p in protocol.ir.properties if p.topic])
@@ -164,11 +191,11 @@ def test_a_lemma_s_sentence_can_be_read_alone(name: str, says: str) -> None:
     assert re.fullmatch(r"[A-Z`].*[a-z`]\.", says), name
 
 
-EXERCISES = re.findall(r"^\$ ionian (prove [^\n]*)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE)
+EXERCISES = re.findall(r"^\$ ionian (prove raft --without [^\n]*)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE)
 
 
 def test_there_are_three_exercises_with_folded_answers() -> None:
-    part = TEXT.split("\n# Three exercises\n")[1].split("\n# ")[0]
+    part = TEXT.split("\n## Three exercises\n")[1]
     assert [re.findall(r"^\$ ionian (.*)$", answer, flags=re.MULTILINE) for answer in re.findall(r"<details>.*?</details>", part, flags=re.DOTALL)] == [
         [command] for command, _ in EXERCISES
     ]

@@ -16,7 +16,7 @@ from model_check.prove.obligations import Obligation
 from model_check.prove.prover import Limits, Prover
 from model_check.prove.why import why
 from model_check.prove.wrong_steps import Question, own_steps
-from proofs import ledger, shipped_proof
+from proofs import SHIPPED, ledger, shipped_proof
 from proofs.paxos import PaxosProof
 
 OWN = '''
@@ -103,7 +103,7 @@ def test_agreement_is_not_needed_by_a_promise(capsys):
     assert "needed by: no other lemma" in says(capsys, "paxos", "--why", "agreement")
 
 
-@pytest.mark.parametrize("name", [pytest.param(n, marks=() if n in ("voting", "paxos") else pytest.mark.slow) for n in ("voting", "paxos")])
+@pytest.mark.parametrize("name", [pytest.param(n, marks=() if n in ("voting", "paxos") else pytest.mark.slow) for n in SHIPPED])
 def test_every_lemma_has_a_step_that_goes_wrong_without_it(name):
     needs = Needs(shipped_proof(name))
     assert needs.is_recorded, f"run: python -m proofs.ledger {name} --only-steps"

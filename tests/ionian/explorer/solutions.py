@@ -32,5 +32,11 @@ SOLUTIONS = [
         "n1 → n2 RequestVote, term 3",
         "n2 stands for election in term 4",
         *election("n2", "n3", 4),
+        "n2 sends AppendEntries: no entries",
+        "n2 → n1 AppendEntries, term 4: no entries",
+        "n1 → n2 refuses AppendEntries",
+        "n2 sends AppendEntries: v2",
+        "n2 → n1 AppendEntries, term 4: v2",
+        "n2 → n3 AppendEntries, term 4: v2",
     ],
 ]

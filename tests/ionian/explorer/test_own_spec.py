@@ -35,6 +35,15 @@ def test_ways_are_the_shortest_and_lead_to_their_states() -> None:
     assert len({box.lines for box in found["boxes"]}) == len(graph)
 
 
+def test_the_graph_of_raft_reaches_a_leader_and_a_commit() -> None:
+    behaviours = Behaviours(Raft())
+    found = graph_view(behaviours, Address.of(Raft()), "", "")
+    assert list(found["marks"]) == ["a leader is elected", "an entry is committed"]
+    assert found["captions"][3:] == ["n1 WINS the election of term 1"]
+    commit = graph_view(behaviours, Address.of(Raft()), "0", str(found["marks"]["an entry is committed"]))
+    assert behaviours.trace(commit["walk"]).states[-1].committed.last == 1
+
+
 def test_a_large_graph_says_that_it_is_a_part() -> None:
     assert not graph_view(Behaviours(Raft()), Address.of(Raft()), "", "")["complete"]
 

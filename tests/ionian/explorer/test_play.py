@@ -12,6 +12,7 @@ def test_the_first_level_leads_to_the_second(raft: str, page: Any) -> None:
     page.goto(f"{raft}/Raft/play")
     assert page.get_by_role("heading", name="Elect a leader").is_visible()
     choose(page, *SOLUTIONS[0])
+    assert page.locator("dl > div", has_text="votes granted").locator("dd").inner_text().startswith("n1, n2 (now cleared)")
     follow(page.locator(".done").get_by_role("link", name="Next level: Save a value"))
     assert page.get_by_role("heading", name="Save a value").is_visible()
     # The level begins with a leader, and "Back" does not lead before that.
@@ -44,8 +45,12 @@ def test_figure_8_is_found_and_its_link_is_shared(raft: str, page: Any) -> None:
     choose(page, *SOLUTIONS[9][:6])
     search(page, "Show me how")
     follow(page.get_by_role("link", name="n2 WINS the election of term 4"))
+    assert page.get_by_text("Play on until no node has v1").is_visible()
+    broken = page.url
+    follow(page.get_by_role("link", name="End", exact=True))
     assert page.locator(".level.done").is_visible()
-    page.goto(page.url.replace("/play/10", ""))
+    assert [entry.split() for entry in page.locator(".log li").all_inner_texts()] == [["term", "2", "v2"]] * 3
+    page.goto(broken.replace("/play/10", ""))
     assert page.get_by_role("heading", name="Broken: leader completeness").is_visible()
     assert "with the rule: not possible" in page.get_by_role("row", name="n1 COMMITS entry 1").inner_text()
     assert page.locator(".causes b").all_inner_texts() == ["n1 COMMITS entry 1: v1 (term 1)", "n2 WINS the election of term 4"]

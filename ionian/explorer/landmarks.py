@@ -1,0 +1,79 @@
+"""Ways from a state to the spec's witnesses, such as "a leader is elected".
+
+Such states lie too deep for a graph of all nearer ones. The search is breadth-first, but goes on
+only from states that hold something new: a value of a variable, or a member of a set. If that
+finds nothing, a new pair of these is enough.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator
+from dataclasses import dataclass
+from functools import lru_cache
+from itertools import combinations
+
+from model_check.behaviour.evaluation import guarded, successors
+from spec.language import Map, Protocol, State, Step, ir
+
+_WANTED, _MOST_TRIED, _MOST_STEPS = 2, 6000, 20
+"""The search ends with so many witnesses, or when it has tried so many steps. A longer way is not drawn."""
+
+Way = tuple[tuple[Step, State], ...]
+
+
+@dataclass(frozen=True)
+class Landmark:
+    """A witness, and the steps after which it is true."""
+
+    witness: str
+    way: Way
+
+
+@lru_cache(maxsize=32)
+def landmarks(protocol: Protocol, start: State) -> tuple[Landmark, ...]:
+    """Ways to the nearest witnesses that are not true yet, as far as a short search finds them."""
+    return _search(protocol, start, 1) or _search(protocol, start, 2)
+
+
+def _search(protocol: Protocol, start: State, width: int) -> tuple[Landmark, ...]:
+    """A state counts as new if some `width` of its parts were never seen together."""
+    witnesses = protocol.ir.of_kind("witness")
+    left = [w for w in witnesses if not w.on_step and not _holds(protocol, w, start)]
+    found: list[Landmark] = []
+    seen, tried = _together(start, width), 0
+    queue: list[tuple[State, Way]] = [(start, ())]
+    for state, way in queue:
+        if not left or len(found) >= _WANTED or tried >= _MOST_TRIED or len(way) >= _MOST_STEPS:
+            break
+        for step, after in successors(protocol, state):
+            tried += 1
+            if after == state or seen >= (parts := _together(after, width)):
+                continue
+            seen |= parts
+            further = (*way, (step, after))
+            queue.append((after, further))
+            for witness in [w for w in left if _holds(protocol, w, after)]:
+                left.remove(witness)
+                found.append(Landmark(witness.name, further))
+    return tuple(found)
+
+
+def _holds(protocol: Protocol, witness: ir.Property, state: State) -> bool:
+    with guarded(protocol, f"property `{witness.name}`", state):
+        return protocol.holds(witness, state)
+
+
+def _together(state: State, width: int) -> set[tuple[int, ...]]:
+    # A collision of hashes can only hide a way.
+    return set(combinations(sorted(map(hash, _parts(state))), width))
+
+
+def _parts(state: State) -> Iterator[Hashable]:
+    """What a state holds: each entry of a map, each member of a set, each other value."""
+    for name, value in state.items():
+        if isinstance(value, Map):
+            yield from ((name, key, entry) for key, entry in value.items())
+        elif isinstance(value, frozenset):
+            yield from ((name, member) for member in value)
+        else:
+            yield name, value
