@@ -98,7 +98,7 @@ def picture() -> str:
     """The graph of Raft's lemmas as SVG. A box leads to its section in the page."""
     protocol = PROOFS["raft"]
     graph = proof_graph(protocol, supports(protocol))
-    names = [part.name for part in (*protocol.ir.safety_properties, *protocol.ir.refinements)]
+    names = Needs(protocol).stated
     return to_svg(graph, {name: f"{page_of('raft').name}#{name}" for name in names})
 
 
