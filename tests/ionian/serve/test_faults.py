@@ -52,7 +52,7 @@ def test_many_faults(tmp_path, monkeypatch, seed):
 @pytest.mark.long
 def test_stale_reads_are_found(tmp_path, monkeypatch):
     done = run(Plan(seconds=30, faults=("partition",), clients=10), tmp_path, monkeypatch, "member.IS_SERIALIZABLE = True")
-    assert done.history.verdict == "not linearizable"
+    assert done.history.verdict == "not_linearizable"
 
 
 @pytest.mark.long
