@@ -7,6 +7,7 @@ etcd 3.4.23 that are named below.
 import json
 from collections import Counter, defaultdict
 from contextlib import ExitStack
+from itertools import product
 from urllib.error import HTTPError
 
 import grpc
@@ -144,6 +145,12 @@ class Requests(RuleBasedStateMachine):
                 put["ignore_value"] = put["ignore_lease"] = False
         self.pair.call("Txn", **request)
 
+    @rule(compares=st.lists(some.compares, min_size=2, max_size=6))
+    def compare_alone(self, compares):
+        """Within a larger transaction, one false comparison hides the others."""
+        for one in compares:
+            self.pair.call("Txn", compare=[one])
+
     @rule(revision=some.revisions)
     def compact(self, revision):
         self.compare_events()  # etcd looks prev_kv up when it sends an event
@@ -264,6 +271,16 @@ def test_limits_and_rare_errors(pair):
     for urls in ([], ["nonsense"], ["ftp://127.0.0.1:1"]):
         pair.call("MemberAdd", peerURLs=urls)
     assert {"etcdserver: too many operations in txn request", "etcdserver: request is too large"} <= set(pair.seen)
+
+
+def test_every_kind_of_comparison(pair):
+    pair.call("LeaseGrant", ID=2, TTL=1000)
+    for key, value, lease in ((b"a", b"", 0), (b"b", b"x", 0), (b"b", b"y", 2)):
+        pair.call("Put", key=key, value=value, lease=lease)
+    spans = ((b"a", b""), (b"b", b""), (b"c", b""), (b"a", b"\0"), (b"c", b"\0"))
+    for target, field in enumerate(("version", "create_revision", "mod_revision", "value", "lease")):
+        for (key, end), result, operand in product(spans, range(4), (b"", b"x", b"y") if field == "value" else range(5)):
+            pair.call("Txn", compare=[{"key": key, "range_end": end, "target": target, "result": result, field: operand}])
 
 
 def test_the_alarm(pair):
