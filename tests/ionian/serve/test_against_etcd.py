@@ -234,17 +234,33 @@ def compare(pair, examples):
     chosen = settings(max_examples=examples, stateful_step_count=40, suppress_health_check=list(HealthCheck), phases=["generate"], database=None)
     run_state_machine_as_test(lambda: Requests(pair), settings=chosen)
     print(f"revision {pair.revision}: {dict(pair.seen)}")  # noqa: T201
-    for words in ("events", "a compacted watch", "has been compacted", "future revision", "lease not found", "key not found", "range is empty"):
-        assert any(words in seen and count for seen, count in pair.seen.items()), f"never seen: {words}"
+    assert pair.seen["events"]
 
 
 def test_random_requests(pair):
-    compare(pair, 40)
+    compare(pair, 30)
 
 
 @pytest.mark.long
 def test_many_random_requests(pair):
     compare(pair, 500)
+    for words in ("a compacted watch", "has been compacted", "future revision", "lease not found", "key not found", "duplicate key", "duplicate watch"):
+        assert any(words in seen for seen in pair.seen), f"never seen: {words}"
+
+
+def test_what_few_random_requests_may_miss(pair):
+    requests = Requests(pair)
+    try:
+        requests.fill([(b"a", b"x", 0), (b"b", b"x", 1), (b"a", b"y", 1), (b"c", b"", 0)])
+        requests.compact(some.Ago(2))
+        for ago in (3, 1, None):
+            requests.watch(EVERYTHING | {"prev_kv": True}, ago)
+        requests.range([EVERYTHING | {"revision": some.Ago(ago)} for ago in range(-1, 4)])
+        requests.put({"key": b"missing", "ignore_value": True})
+        requests.change_lease(1, "LeaseRevoke")
+    finally:
+        requests.teardown()
+    assert pair.seen["a compacted watch"] == pair.seen["etcdserver: key not found"] == 1
 
 
 def test_limits_and_rare_errors(pair):

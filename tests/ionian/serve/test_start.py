@@ -231,7 +231,7 @@ def free_ports(opened, count):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("end", [signal.SIGINT, signal.SIGKILL])
+@pytest.mark.parametrize("end", [signal.SIGINT, pytest.param(signal.SIGKILL, marks=pytest.mark.long)])
 def test_a_local_cluster(tmp_path, end):
     with ExitStack() as opened:
         command = [*IONIAN, "--local", "3", f"--listen-client-urls=http://127.0.0.1:{free_ports(opened, 30)}"]

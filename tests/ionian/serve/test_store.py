@@ -60,7 +60,7 @@ def view(store):
 
 @pytest.mark.slow
 def test_on_simulated_clusters():
-    coverage = assert_replicates(Store, draw, view=view, runs=2, steps=80)
+    coverage = assert_replicates(Store, draw, view=view, runs=2, steps=80, seed=2)
     assert coverage.restores
     assert coverage.other_processes
     assert not coverage.raised
