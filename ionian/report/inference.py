@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import inspect
 import sys
+from pathlib import Path
 
 from rich.console import Console
 from rich.text import Text
@@ -13,6 +15,7 @@ from ionian.report.proof import print_proof
 from model_check.behaviour.wording import counted, duration
 from model_check.infer.inference import Inference
 from model_check.infer.lemmas import Draft
+from spec import language
 
 
 def print_inference(out: Console, found: Inference, stats: bool = False) -> None:
@@ -32,7 +35,7 @@ def print_inference(out: Console, found: Inference, stats: bool = False) -> None
         return
     put(out, f"the search gave up: {found.stopped}", 0, style="yellow")
     print_verdict(out, found.verdict, f"still open: {', '.join(found.open)}")
-    put(out, "next, see what is missing: leave out --suggest", 0, style="dim")
+    put(out, "next: run it without --suggest to see a step that the proof cannot exclude", 0, style="dim")
 
 
 def _print_draft(out: Console, draft: Draft, complete: bool) -> None:
@@ -44,9 +47,21 @@ def _print_draft(out: Console, draft: Draft, complete: bool) -> None:
     put(out, f"This {what}. Paste it into {draft.spec.__name__} or a subclass:", 0)
     out.print()
     out.print(Text(draft.body), soft_wrap=True)
+    _print_imports(out, draft)
+    out.print()
+
+
+def _print_imports(out: Console, draft: Draft) -> None:
+    """Name what the lemmas need, and the spec's file lacks or uses for something else."""
     module = vars(sys.modules[draft.spec.__module__])
+    needed = {name: getattr(language, name) for name in draft.functions}
+    needed |= {cls.__name__: cls for cls in (*draft.classes, *draft.order)}
+    if taken := [name for name, value in needed.items() if module.get(name, value) is not value]:
+        clash = f"The spec's file has another meaning for {', '.join(taken)}"
+        put(out, f"{clash}: rename that, or put the subclass into a new file.", 0)
+        module = {name: value for name, value in module.items() if name not in taken}
     if functions := [name for name in draft.functions if name not in module]:
         out.print(Text(f"It needs: from ionian import {', '.join(functions)}"), soft_wrap=True)
-    if classes := [cls.__name__ for cls in draft.classes if cls.__name__ not in module]:
-        put(out, f"Also import {', '.join(classes)}.", 0)
-    out.print()
+    for cls in dict.fromkeys((*draft.classes, *draft.order)):
+        if cls.__name__ not in module:
+            put(out, f"Also import {cls.__name__}, from {Path(inspect.getfile(cls)).name}", 0)

@@ -17,6 +17,7 @@ the clock.
 
 - `inference.py`: `infer` and its result.
 - `confirming.py`: the prover's part.
+- `refuting.py`: a short run, if the spec is wrong.
 - `lemmas.py`: the text to paste.
 - `search/`: steps 2 to 4.
 - `scopes/`: states, samples and counterexamples of one scope.

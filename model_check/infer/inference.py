@@ -7,12 +7,13 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from model_check.explore.cross_check import Claim, CrossCheck, cross_check, small_scopes
+from model_check.explore.cross_check import CrossCheck
 from model_check.infer.confirming import confirm, proved_names
 from model_check.infer.language.phrases import predicates_of_text
 from model_check.infer.language.predicates import Kind, Predicate, predicates_of_types
 from model_check.infer.language.text import UnwritableError, Writer
 from model_check.infer.lemmas import Draft, draft_of
+from model_check.infer.refuting import refute
 from model_check.infer.scopes.induction import goals_of
 from model_check.infer.scopes.sizes import first_scopes, larger_scopes
 from model_check.infer.scopes.small_scope import SmallScope
@@ -28,6 +29,8 @@ from model_check.prove.switched_off import provable_part
 from spec.language import Protocol, SpecError
 
 MAX_SECONDS = 300.0
+_LEVEL_OF_DOUBT = 2
+"""If this level has no proof, CPython looks for a violation before the slow levels begin."""
 
 
 @dataclass(frozen=True)
@@ -77,7 +80,7 @@ def infer(
 
     The further invariants and lemmas of `candidates`, a subclass, are tried first. After
     `max_seconds`, or at Ctrl-C, the search ends with what it can prove so far.
-    Raises SpecError for a spec that has no unbounded form.
+    Raises SpecError for a spec that has no unbounded form, or an expression without a value.
     """
     began = time.perf_counter()
     part = provable_part(lambda: protocol)
@@ -153,16 +156,16 @@ class _Search:
                     break
                 self._sample(larger, predicates)
                 larger = []
+            if level == _LEVEL_OF_DOUBT and (violation := self._violation()):
+                return Inference(Draft(self.spec), cross_check=violation)
         raise _GiveUpError(self._undecided or "no clause of the search's shapes completes it")
 
     def partial(self, reason: str) -> Inference:
         """A violation if CPython finds one. Else the lemmas and properties that can be proved."""
         self.show("proving what was found")
         goals = [name for name in goals_of(self.part.ir) if name != DEFINED]
-        with suppress(SpecError):
-            searched = cross_check(self._suspects(), Claim(goals), seed=self.limits.seed)
-            if searched.refutation is not None:
-                return Inference(Draft(self.spec), cross_check=searched)
+        if violation := self._violation():
+            return Inference(Draft(self.spec), cross_check=violation)
         if not self.levels:
             return Inference(Draft(self.spec), open=tuple(goals), stopped=reason)
         parts = [inductive_part(level.argument) for level in self.levels[-2:]]
@@ -174,9 +177,9 @@ class _Search:
         still_open = tuple(name for name in goals if name not in proved) or (DEFINED,)
         return Inference(draft, open=still_open, stopped=reason)
 
-    def _suspects(self) -> list[Protocol]:
+    def _violation(self) -> CrossCheck | None:
         violated = [scope.instance.protocol for scope in self.scopes if scope.is_violated]
-        return violated[:1] or small_scopes(self.part)
+        return refute(self.part, violated, self.limits.seed)
 
     def _without_a_search(self) -> Inference:
         draft, proof = confirm(Draft(self.spec), self.limits, self._tick)

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import itertools
 import re
+import sys
 import tempfile
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from types import ModuleType
 
 from model_check.behaviour.specs import find_protocol
 from model_check.infer.language.clauses import Clause
@@ -65,9 +67,13 @@ class Draft:
         """A subclass of the spec with this very text. The spec itself if there is none."""
         if not self.body:
             return self.spec
-        named = dict.fromkeys((self.spec, *self.classes, *self.order))
+        # An import cannot name every class: its file may be called `my-lock.py`.
+        named = {cls.__name__: cls for cls in (self.spec, *self.classes, *self.order)}
+        classes = ModuleType(f"classes_of_found_lemmas_{next(_modules)}")
+        vars(classes).update(named)
+        sys.modules[classes.__name__] = classes
         lines = [f"from spec.language import {', '.join(self.functions)}"]
-        lines += [f"from {cls.__module__} import {cls.__name__}" for cls in named]
+        lines += [f"from {classes.__name__} import {', '.join(named)}"]
         name = f"{self.spec.__name__}WithLemmas"
         lines += [f"class {name}({self.spec.__name__}):", self.body]
         with tempfile.TemporaryDirectory() as folder:

@@ -29,9 +29,12 @@ from spec.language.types import (
     SortType,
     Type,
     WindowType,
+    closure,
 )
 
 Sorts = tuple[SortType, ...]
+MEMBER = "$member"
+"""The name of a set's member in the predicates of `_about_members`."""
 
 
 class Kind(enum.IntEnum):
@@ -84,7 +87,7 @@ class _Term:
 
 
 def predicates_of_types(protocol: ir.ProtocolIR) -> list[Predicate]:
-    """All predicates on the variables, on the parameters alone, and on quorums."""
+    """All predicates on the variables and switches, on the parameters alone, and on quorums."""
     terms = [part for v in protocol.variables for term in _entries(v) for part in _parts(term)]
     found = [predicate for term in terms for predicate in _about(term)]
     relations = [p for p in found if p.kind == Kind.RELATION]
@@ -93,6 +96,8 @@ def predicates_of_types(protocol: ir.ProtocolIR) -> list[Predicate]:
         found += _between(left, right)
     for sort in protocol.sorts:
         found += _orders(sort)
+    for name, _ in protocol.switches:
+        found.append(Predicate((), ir.Constant(type=BOOL, name=name), Kind.RELATION))
     voters = ir.sorts_with_quorums(protocol)
     for relation in relations:
         found += _for_quorums(relation, voters)
@@ -163,6 +168,8 @@ def _about(term: _Term) -> Iterator[Predicate]:
             yield term.predicate(expr, term.sorts, Kind.RELATION)
         case OptionType():
             yield term.predicate(is_there(expr), term.sorts, Kind.RELATION)
+        case SetType(of=RecordType() as record) if _has_collection(record):
+            yield from _about_members(term, record)
         case SetType(of=of):
             for value, sorts in _pattern(of, term.sorts):
                 member = ir.Member(type=BOOL, element=value, set=expr)
@@ -176,6 +183,31 @@ def _about(term: _Term) -> Iterator[Predicate]:
             yield term.predicate(compare(expr, operator, other), sorts, Kind.COMPARISON)
         positive = compare(expr, ">", ir.Const(type=type_, value=0))
         yield term.predicate(positive, term.sorts, Kind.COMPARISON)
+
+
+def _has_collection(type_: Type) -> bool:
+    return any(isinstance(t, (SetType, SeqType, WindowType)) for t in closure([type_]))
+
+
+def _about_members(term: _Term, record: RecordType) -> Iterator[Predicate]:
+    """Some member has these plain fields, and perhaps a certain fact in a set or a sequence."""
+    member = ir.Name(type=record, name=MEMBER)
+    binder = ir.Binder(member.name, record, ir.SetDomain(term.expr))
+    fields = [ir.Field(type=type_, record=member, name=name) for name, type_ in record.fields]
+    plain = [field for field in fields if not _has_collection(field.type)]
+
+    def some(conditions: list[ir.Expr], sorts: Sorts) -> Predicate:
+        body = quantified("any", [binder], joined("and", conditions))
+        return term.predicate(body, sorts, Kind.RELATION)
+
+    for values, sorts in _patterns([field.type for field in plain], term.sorts):
+        matches = [compare(field, "==", value) for field, value in zip(plain, values, strict=True)]
+        if matches:
+            yield some(matches, sorts)
+        parts = [part for f in fields if f not in plain for part in _parts(_Term(f, sorts))]
+        for fact in (fact for part in parts for fact in _about(part)):
+            if fact.kind == Kind.RELATION:
+                yield some([*matches, fact.body], fact.sorts)
 
 
 def _equals(term: _Term, value: ir.Expr, sorts: Sorts) -> Predicate:

@@ -21,9 +21,9 @@ from model_check.infer.language.formulas import (
     split,
     substituted,
 )
-from model_check.infer.language.predicates import Kind
+from model_check.infer.language.predicates import MEMBER, Kind
 from spec.language import ir
-from spec.language.types import BOOL, RecordType
+from spec.language.types import BOOL, RecordType, Type
 
 
 def readable(clause: Clause) -> ir.Expr:
@@ -37,9 +37,15 @@ def readable(clause: Clause) -> ir.Expr:
     loops = _Loops({variable.expr.name: variable.expr for variable in clause.variables})
     for premise in sorted(premises, key=lambda each: not isinstance(each, ir.Member)):
         loops.assume(premise)
-    conclusion = joined("or", [literal.expr for literal in conclusions])
+    conclusion = joined("or", [_given(premises, literal.expr) for literal in conclusions])
     conclusion = loops.bound(_as_emptiness(conclusion, loops.unbound))
     return quantified("all", loops.binders, conclusion)
+
+
+def _given(premises: list[ir.Expr], claim: ir.Expr) -> ir.Expr:
+    """The claim without the parts that repeat a premise, such as a test for None."""
+    rest = [part for part in split("and", claim) if part not in premises]
+    return joined("and", rest) if rest else claim
 
 
 def _as_emptiness(conclusion: ir.Expr, unbound: Mapping[str, ir.Name]) -> ir.Expr:
@@ -89,6 +95,13 @@ class _Loops:
 
     def assume(self, premise: ir.Expr) -> None:
         """Add a premise: as a loop over a set if it binds a variable, else as a condition."""
+        if isinstance(premise, ir.Quantifier) and premise.operator == "any":
+            some = premise.binders[0]
+            if some.name == MEMBER and isinstance(some.domain, ir.SetDomain):
+                member = self._member_of(self.bound(some.domain.set), some.type)
+                for part in split("and", substituted(premise.body, {MEMBER: member})):
+                    self.assume(part)
+                return
         if isinstance(premise, ir.Member):
             members, element = self.bound(premise.set), premise.element
             if isinstance(element, ir.Name) and element.name in self.unbound:
@@ -96,9 +109,7 @@ class _Loops:
                 self.binders.append(ir.Binder(element.name, element.type, ir.SetDomain(members)))
                 return
             if self.unbound.keys() & names_in(element):
-                member = ir.Name(type=element.type, name=f"$member{len(self.binders)}")
-                self.binders.append(ir.Binder(member.name, member.type, ir.SetDomain(members)))
-                self._match(member, element)
+                self._match(self._member_of(members, element.type), element)
                 return
         if isinstance(premise, ir.Compare) and premise.operator == "==":
             value = self.bound(premise.left)
@@ -110,6 +121,12 @@ class _Loops:
                 self._match(value, premise.right)
                 return
         self._filter(premise)
+
+    def _member_of(self, members: ir.Expr, type_: Type) -> ir.Name:
+        """The variable of a new loop over a set."""
+        member = ir.Name(type=type_, name=f"{MEMBER}{len(self.binders)}")
+        self.binders.append(ir.Binder(member.name, type_, ir.SetDomain(members)))
+        return member
 
     def _match(self, value: ir.Expr, pattern: ir.Expr) -> None:
         match pattern:

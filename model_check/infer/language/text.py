@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
 from spec.language import Protocol, ir
+from spec.language.switches import is_switch
 from spec.language.types import EnumType, RecordType, SetType, SortType, Type
 
 _CHOICE, _OR, _AND, _NOT, _COMPARISON, _OPERATION, _ATOM = range(7)
@@ -138,6 +139,8 @@ class Writer:
                 return _Text(f"{self._class(expr.type)}({number})")
             case ir.Const(value=value):
                 return _Text(repr(value))
+            case ir.Constant(name=name) if is_switch(expr):
+                return _Text(f"self.{name}")
             case ir.Read(variable=name, keys=keys):
                 return _Text(f"self.{name}[{self._list(keys)}]" if keys else f"self.{name}")
             case ir.Field(record=owner, name=name) | ir.Bound(sequence=owner, which=name):

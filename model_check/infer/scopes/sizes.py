@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from model_check.bounded.values import Domains
 from model_check.infer.scopes.instance import MOST_MEMBERS
@@ -20,22 +21,25 @@ _FEW_MEMBERS = 60
 def first_scopes(spec: type[Protocol]) -> list[Protocol]:
     """The scope of most of the work, that scope with each sort larger, and two tiny ones.
 
-    Empty if the first has a set with too many possible members.
+    Switches are on, except in further scopes of the first size. The list is empty if the first
+    scope has a set with too many possible members.
     """
+    switched, spec = _other_settings(spec), _whole(spec)
     base = _base(spec)
     if _members(spec, base) > MOST_MEMBERS:
         return []
     grown = [base | {name: size + 1} for name, size in base.items()]
     tiny = [dict.fromkeys(base, 2), dict.fromkeys(base, 1)]
+    settings = [base, *(base | setting for setting in switched)]
     voters = _voters(spec)
     if not voters:
-        return list(_fitting(spec, [base, *grown, *tiny]))
+        return list(_fitting(spec, [*settings, *grown, *tiny]))
     # A proof covers all quorums that intersect. What holds only for majorities must be refuted.
     more_voters = [base | {name: base[name] + 1} for name in voters]
     others = [sizes for sizes in grown if sizes not in more_voters] or [base]
     dictators: Systems = dict.fromkeys(voters, explicit([1]))
     return [
-        *_fitting(spec, [base]),
+        *_fitting(spec, settings),
         *_fitting(spec, others, dictators),
         *_fitting(spec, [*more_voters, *tiny]),
     ]
@@ -43,10 +47,33 @@ def first_scopes(spec: type[Protocol]) -> list[Protocol]:
 
 def larger_scopes(spec: type[Protocol]) -> list[Protocol]:
     """Scopes for lemmas that fit all of the first ones, and that the prover still rejects."""
+    switched, spec = _other_settings(spec), _whole(spec)
     base = _base(spec)
     grown = [base | {name: size + 2} for name, size in base.items()]
     together = {name: size + 1 for name, size in base.items()}
-    return list(_fitting(spec, [together, *grown] if len(base) > 1 else grown))
+    wanted = [together, *grown] if len(base) > 1 else grown
+    return list(_fitting(spec, [*wanted, *(together | setting for setting in switched)]))
+
+
+def _other_settings(spec: type[Protocol]) -> list[Sizes]:
+    """The switches that are off: all, each alone, and all but one."""
+    names = [name for name, _ in spec.ir.switches]
+    alone = [[name] for name in names]
+    others = [[other for other in names if other != name] for name in names]
+    return [dict.fromkeys(off, 0) for off in (names, *alone, *others) if off]
+
+
+def _whole(spec: type[Protocol]) -> type[Protocol]:
+    """The spec as the prover sees it, in any scope.
+
+    A switch becomes a constant, so that no setting leaves out a variable or a property. An element
+    that a witness names, such as `Term(3)`, need not exist.
+    """
+    if not (spec.ir.switches or spec.ir.named_elements):
+        return spec
+    constants = (*spec.ir.constants, *spec.ir.switches)
+    whole = replace(spec.ir, switches=(), constants=constants, named_elements=())
+    return type(spec.__name__, (spec,), {"__module__": spec.__module__, "ir": whole})
 
 
 def _voters(spec: type[Protocol]) -> list[str]:
@@ -64,8 +91,8 @@ def _base(spec: type[Protocol]) -> Sizes:
 
 
 def _at(spec: type[Protocol], sizes: Sizes, quorums: Systems | None = None) -> Protocol:
-    switches = {name: 1 for name, _ in spec.ir.switches}
-    return spec(Scope(**sizes, **switches), quorums=quorums)
+    constants = {name: 1 for name, _ in spec.ir.constants}
+    return spec(Scope(**constants | sizes), quorums=quorums)
 
 
 def _members(spec: type[Protocol], sizes: Sizes) -> int:
