@@ -26,7 +26,7 @@ from model_check.prove.obligations import Encoding
 from model_check.prove.proof import Proof, check_provable
 from model_check.prove.prover import Limits
 from model_check.prove.switched_off import provable_part
-from spec.language import Protocol, SpecError
+from spec.language import Protocol
 
 MAX_SECONDS = 300.0
 _LEVEL_OF_DOUBT = 2

@@ -7,7 +7,11 @@ import pytest
 from ionian.cli.main import run
 from model_check.infer import inference
 from model_check.infer.inference import infer
+from model_check.infer.language.clauses import Clause, Literal, Variable
+from model_check.infer.language.predicates import Kind, predicates_of_types
+from model_check.infer.lemmas import draft_of
 from model_check.infer.refuting import refute
+from model_check.infer.scopes.sizes import first_scopes
 
 PATIENT = 3_000  # seconds of the clock, on a busy machine
 
@@ -216,11 +220,35 @@ def test_a_run_of_a_random_walk_loses_its_needless_steps(load_spec, claim):
 @pytest.mark.slow
 def test_a_wrong_step_is_found_before_the_slow_levels(load_spec):
     text = DESK.partition("    @invariant")[0] + (
-        "    @action_property\n"
-        "    def idle(self, after: 'Desk') -> bool:\n"
-        "        return after.served == self.served\n"
+        "    @action_property\n    def idle(self, after: 'Desk') -> bool:\n        return after.served == self.served\n"
     )
     shown = []
     assert infer(load_spec(text).Desk, max_seconds=PATIENT, progress=shown.append).verdict == "violated"
     assert shown
     assert not any(f"level {inference._LEVEL_OF_DOUBT + 1}" in line for line in shown)
+
+
+def test_a_witness_does_not_narrow_the_scopes(load_spec):
+    text = DESK.replace("class Desk", "class Day(Ordered): ...\n\nclass Desk").replace("node=2", "node=2, day=9")
+    text += "    @witness\n    def late(self) -> bool:\n        return any(d == Day(8) for d in Day)\n"
+    assert first_scopes(load_spec(text).Desk)[0].scope.sizes == {"node": 3, "day": 3}
+
+
+def test_a_reachable_expression_without_a_value_gets_its_place(tmp_path, capsys):
+    text = DESK.replace("class Desk", "class Index(Position): ...\n\nclass Desk").replace("node=2", "node=2, index=1")
+    text = text.replace("    asked:", "    line: Seq[Index, Node]\n    asked:")
+    text = text.replace("self.asked = Set()", "self.asked = Set()\n        self.line = Seq.empty(Index)")
+    path = tmp_path / "desk.py"
+    path.write_text(text.replace("self.asked |= {n}", "self.asked |= {self.line[self.line.last]}"))
+    assert run(["prove", str(path), "--suggest", "--max-time", "0.000001"]) == 2
+    assert "no entry at position 0" in capsys.readouterr().err
+
+
+def test_a_conclusion_does_not_repeat_a_premise(load_spec):
+    text = DESK.replace("class Desk", "class Index(Position): ...\n\nclass Desk").replace("node=2", "node=2, index=1")
+    text = text.replace("    asked:", "    a: Seq[Index, Node]\n    b: Seq[Index, Node]\n    asked:")
+    spec = load_spec(text.replace("self.asked = Set()", "self.asked = Set()\n        self.a = Seq.empty(Index)\n        self.b = Seq.empty(Index)")).Desk
+    entries = [p for p in predicates_of_types(spec.ir) if p.kind == Kind.RELATION and len(p.sorts) == 2]
+    variables = tuple(Variable(sort, 0) for sort in entries[0].sorts)
+    clause = Clause((Literal(entries[0], variables, positive=False), Literal(entries[1], variables)))
+    assert draft_of(spec, [clause]).body.count("Index(0) < i") == 1
