@@ -12,7 +12,7 @@ from typing import Any
 from ionian.explorer.address import Move
 from ionian.report.lanes import readable
 from model_check.behaviour.evaluation import guarded, outcome
-from model_check.behaviour.explain import Focus, evaluate, text_of
+from model_check.behaviour.explain import Focus, evaluate
 from model_check.behaviour.lanes import Lanes
 from model_check.behaviour.refusal import Refusal, false_helpers, nearest_refusal, refusal
 from model_check.behaviour.rule_notes import false_values
@@ -207,11 +207,11 @@ def _must(focus: Focus) -> str:
     """A false condition without a comment: `self.role[n] == Role.LEADER` is "The role must be leader."."""
     match focus.node:
         case ast.Compare(left=ast.Subscript(value=ast.Attribute(attr=name)) | ast.Attribute(attr=name), ops=[operator], comparators=[right]) if (
-            type(operator) in _MUST
+            type(operator) in _MUST and not focus.is_negated
         ):
             return f"The {words(name)} {_MUST[type(operator)]} {plain(show(evaluate(right, focus.names)))}."
         case _:
-            return f"Needs: {text_of(focus.node, focus.file).replace('self.', '')}."
+            return f"Needs: {focus.failure.replace('self.', '')}."
 
 
 def plain(value: str) -> str:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from rich.console import Console
 
 from ionian.report.check import put
-from model_check.behaviour.explain import body_of, evaluate, narrow, shown_place, text_of
+from model_check.behaviour.explain import body_of, narrow, shown_place
 from model_check.behaviour.wording import abridged, listed
 from model_check.prove.definedness import DEFINED
 from model_check.prove.ledger import ledger_of
@@ -136,9 +136,8 @@ def where_false(cluster: Protocol, name: str, states: Sequence[State]) -> tuple[
     if body is None:
         return name, ""
     part = narrow(replace(body, states=()), False)
-    text = text_of(part.node, part.file)
     values = ", ".join(f"{bound} = {show(part.names[bound])}" for bound in part.bound)
-    return (f"not ({text})" if evaluate(part.node, part.names) else text), values
+    return part.failure, values
 
 
 def _read_variables(found: Confirmed) -> set[str]:

@@ -54,6 +54,14 @@ class Focus:
     """The expressions that were assigned to locals."""
     denied: str = ""
     """The outermost helper that was found to be false, in words: its docstring after "Whether", with the arguments filled in."""
+    is_negated: bool = False
+    """Whether the part stands under `not`, and so is true where the whole is false."""
+
+    @property
+    def failure(self) -> str:
+        """The text of the condition that is false."""
+        text = text_of(self.node, self.file)
+        return f"not ({text})" if self.is_negated else text
 
     def can_evaluate(self, part: ast.expr) -> bool:
         """Whether a part has a value here. In `any(self.on[s] for s in Switch)`, `self.on[s]` has none."""
@@ -78,7 +86,7 @@ def explain(protocol: Protocol, name: str, state: State, after: State | None = N
     place = shown_place(prop.place.file, prop.place.line)
     if focus is None:
         return Explanation(name, prop.doc, place, name, place, (), tuple((b.name, show(a)) for b, a in zip(prop.parameters, arguments, strict=True)))
-    return Explanation(name, prop.doc, place, text_of(focus.node, focus.file), shown_place(focus.file, focus.node.lineno), focus.given, _values(focus))
+    return Explanation(name, prop.doc, place, focus.failure, shown_place(focus.file, focus.node.lineno), focus.given, _values(focus))
 
 
 def _explain_types(protocol: Protocol, state: State) -> Explanation:
@@ -147,7 +155,7 @@ def narrow(focus: Focus, value: bool) -> Focus:
             return narrow(next(_at(focus, o) for o in operands if bool(evaluate(o, focus.names)) is value), value)
         case ast.UnaryOp(op=ast.Not(), operand=operand):
             inner = narrow(_at(focus, operand), not value)
-            return focus if inner.node is operand else inner
+            return focus if inner.node is operand else replace(inner, is_negated=not inner.is_negated)
         case ast.IfExp(test=test, body=then, orelse=otherwise):
             return narrow(_at(focus, then if evaluate(test, focus.names) else otherwise), value)
         case ast.Call(func=ast.Name(id="all" | "any" as quantifier), args=[ast.GeneratorExp() as generator]) if (quantifier == "any") is value:

@@ -167,7 +167,7 @@ def _explained(protocol: Protocol, step: Step, error: NotEnabled) -> Refusal:
 def _at(step: Step, focus: Focus, rule: str = "") -> Refusal:
     """The refusal of a step by a false conjunct."""
     place = shown_place(focus.file, focus.node.lineno)
-    return Refusal(step, place, text_of(focus.node, focus.file), rule, focus.given, tuple(_values(focus).items()), focus)
+    return Refusal(step, place, focus.failure, rule, focus.given, tuple(_values(focus).items()), focus)
 
 
 def _in_spec(protocol: Protocol, frame: FrameType) -> bool:

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 import spec.raft
+from model_check.behaviour.refusal import refusal as refusal_of
 from model_check.behaviour.run import Run
 from spec.language import Scope, Seq, SpecError, Step
 from spec.paxos import Accept, Acceptor, Ballot, Paxos, Prepare, Promise
@@ -255,3 +256,25 @@ def test_messages_of_a_ballot_are_given():
     assert run.take("phase_2a", Ballot(0), PaxosValue(1), frozenset({Acceptor(0), Acceptor(1)}))
     assert run.take("phase_2b", Acceptor(2), Accept(Ballot(0), PaxosValue(1)))
     assert not run.take("phase_2b", Acceptor(2), Accept(Ballot(0), PaxosValue(0)))
+
+
+def test_a_guard_that_denies_a_helper_is_refused_with_its_negation(load_spec) -> None:
+    text = """
+from ionian import *
+class Node(Sort): ...
+class Once(Protocol):
+    default_scope = Scope(node=1)
+    done: Set[Node]
+    def init(self) -> None:
+        self.done = Set(Node)
+    def has_worked(self, n: Node) -> bool:
+        return any(p == n for p in self.done)
+    @action
+    def work(self, n: Node) -> None:
+        require(not self.has_worked(n))
+        self.done |= {n}
+"""
+    once = load_spec(text).Once()
+    (state,) = once.initial_states()
+    (step,) = once.choices(once.ir.action("work"), state)
+    assert refusal_of(once, state, step).conjunct == "not (p == n)"

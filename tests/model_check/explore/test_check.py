@@ -200,7 +200,7 @@ def test_json_has_the_keys_that_others_read(violated):
     ("name", "conjunct", "values"),
     [
         ("conjunction", "not self.lit[c]", {"c": "c2", "self.lit[c]": "True"}),
-        ("negation", "self.lit[c] and self.level[c] is not None", {"c": "c2", "self.lit[c]": "True", "self.level[c]": "1"}),
+        ("negation", "not (self.lit[c] and self.level[c] is not None)", {"c": "c2", "self.lit[c]": "True", "self.level[c]": "1"}),
         ("helper", "not self.lit[c]", {"c": "c2", "unknown": "False", "self.lit[c]": "True"}),
         ("choice", "self.level[c] is None", {"c": "c2", "self.level[c]": "1"}),
         (
@@ -220,7 +220,7 @@ def test_explanations_name_the_conjunct_and_its_values(name, conjunct, values):
     assert found.conjunct == conjunct
     assert dict(found.values) == values
     line = int(found.conjunct_place.rpartition(":")[2])
-    assert conjunct in Path(__file__).read_text().splitlines()[line - 1]
+    assert re.sub(r"^not \((.*)\)$", r"\1", conjunct) in Path(__file__).read_text().splitlines()[line - 1]
 
 
 def test_type_invariant_names_the_variable(monkeypatch):
