@@ -22,6 +22,7 @@ from model_check.explore.interpreter import RefinementMapping
 from model_check.prove.definedness import DEFINED
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
 from spec.language import Protocol, Scope, State, ir
+from spec.language.types import SortType
 
 _SIZES = ((2, 2, 2), (3, 3, 2), (3, 3, 3), (1, 2, 2))
 """For each cluster, the number of elements: of each sort with quorums, of other unordered sorts, and of ordered sorts.
@@ -37,7 +38,19 @@ def sizes_of_clusters(protocol: type[Protocol]) -> list[dict[str, int]]:
     voting, sorts = ir.sorts_with_quorums(protocol.ir), protocol.sort_names().items()
     on = {name: 1 for name, _ in protocol.ir.switches}
     sizes = [{name: ordered if sort.ordered else voters if sort.name in voting else unordered for name, sort in sorts} for voters, unordered, ordered in _SIZES]
-    return [each | on for each in sizes]
+    return [_with_what_is_named(protocol, each) | on for each in sizes]
+
+
+def _with_what_is_named(protocol: type[Protocol], sizes: dict[str, int]) -> dict[str, int]:
+    """The sizes with each constant, and with room for each element that the spec names. A witness may use both."""
+    found = {name: 1 for name, _ in protocol.ir.constants} | sizes
+    options = {sort: name for name, sort in protocol.sort_names().items()}
+    for element in protocol.ir.named_elements:
+        assert isinstance(element.type, SortType)
+        number = found[element.name] if isinstance(element, ir.Constant) else int(element.value or 0)
+        name = options[element.type]
+        found[name] = max(found[name], number + 1 - element.type.cls.beyond)
+    return found
 
 
 @dataclass(frozen=True)

@@ -170,6 +170,8 @@ def scope_of(protocol: type[Protocol]) -> str:
     found = ["cluster size"] * bool(voters) + ["log length"] * bool(logs)
     if counted:
         found.append(f"number of {' and '.join([', '.join(counted[:-1]), counted[-1]] if counted[1:] else counted)}")
+    if not found:
+        return "all reachable states"
     return f"any {(' and ' if len(found) == 2 else ', ').join(found)}"
 
 
