@@ -49,7 +49,7 @@ def test_a_run_that_fails_is_told_in_one_line():
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(bool(explorers.spin_missing()), reason="needs spin and gcc")
+@pytest.mark.skipif(bool(explorers.spin_missing()), reason="needs apt-get install spin gcc")
 @pytest.mark.parametrize("space", QUICK[:2], ids=lambda space: str(space.sizes["ballot"]))
 def test_spin_explores_the_same_space(space):
     found = explorers.spin(replace(space, repeats=1))

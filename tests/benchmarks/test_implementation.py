@@ -67,7 +67,7 @@ def test_histories_are_checked_and_a_wrong_verdict_shows() -> None:
         assert (*row[1:], checked.verdicts) == ("0.100 s at most", "**not met**", shown)
 
 
-@pytest.mark.skipif(bool(pysyncobj_peer.missing()), reason="needs pysyncobj")
+@pytest.mark.skipif(bool(pysyncobj_peer.missing()), reason="needs pip install pysyncobj")
 def test_the_peer_commits_something() -> None:
     assert pysyncobj_peer.rate(1, 0.2) > 0
 

@@ -10,7 +10,7 @@ FILE = ROOT / "impl" / "raft" / "quorum.py"
 
 
 def test_a_seed_gives_one_order_of_all_mutants(monkeypatch):
-    pytest.importorskip("mutmut")
+    pytest.importorskip("mutmut", reason="needs pip install -e '.[mutation]'")
     from benchmarks.mutation.sample import shuffled
 
     monkeypatch.chdir(ROOT)

@@ -33,7 +33,7 @@ def test_the_page_begins_with_the_plain_command_and_names_every_topology() -> No
 
 
 def test_the_command_for_json_and_a_picture_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
-    pytest.importorskip("matplotlib", reason="matplotlib, an optional extra, is not installed")
+    pytest.importorskip("matplotlib", reason="needs pip install -e '.[graph]'")
     (block,) = re.findall(r"```sh\n(.*?)```", TEXT, flags=re.DOTALL)
     (own,) = re.findall(r"```toml\n(.*?)```", TEXT, flags=re.DOTALL)
     monkeypatch.chdir(tmp_path)

@@ -125,10 +125,10 @@ def test_the_unmodified_library_loses_data(program: str, tmp_path: Path) -> None
         # Go's libraries come from Debian (apt-get install golang-github-hashicorp-raft-dev) or from GOPATH.
         sources = Path(os.environ.get("GOPATH", "/usr/share/gocode"))
         if shutil.which("go") is None or not (sources / "src" / "github.com" / "hashicorp" / "raft").exists():
-            pytest.skip("Go or hashicorp/raft is not installed")
+            pytest.skip("needs apt-get install golang-go golang-github-hashicorp-raft-dev")
         place = {"GO111MODULE": "off", "GOPATH": str(sources), "GOCACHE": str(tmp_path)}
     elif language == "node" and shutil.which("npm") is None:
-        pytest.skip("npm is not installed")
+        pytest.skip("needs apt-get install npm")
     else:
         place = _install(program, tmp_path)
     command = {"go": "go", "python": sys.executable, "node": str(tmp_path / "node_modules" / NODE / "bin" / "node")}[language]

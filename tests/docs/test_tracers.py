@@ -70,7 +70,7 @@ def _checked_output(command: list[str], folder: Path) -> Result:
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(shutil.which("javac") is None, reason="Java is not installed")
+@pytest.mark.skipif(shutil.which("javac") is None, reason="needs apt-get install default-jdk-headless")
 def test_java_writes_a_valid_trace(tmp_path: Path) -> None:
     (tmp_path / "Alone.java").write_text(JAVA)
     subprocess.run(["javac", "-d", tmp_path, tmp_path / "Alone.java", TRACERS / "java" / "IonianTracer.java"], check=True)
@@ -89,7 +89,7 @@ def test_microraft_follows_the_spec_but_for_one_rule(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.skipif(shutil.which("go") is None or not (SOURCES / "src" / "go.etcd.io").exists(), reason="Go or etcd's sources are not installed")
+@pytest.mark.skipif(shutil.which("go") is None or not (SOURCES / "src" / "go.etcd.io").exists(), reason="apt-get install golang-go golang-etcd-server-dev")
 def test_etcds_raft_follows_the_spec(tmp_path: Path) -> None:
     environment = {**os.environ, "GO111MODULE": "off", "GOPATH": str(SOURCES), "GOCACHE": str(tmp_path / "cache")}
     subprocess.run(["go", "build", "-o", str(tmp_path / "cluster"), "."], cwd=TRACERS / "go", env=environment, check=True)

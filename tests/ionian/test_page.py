@@ -189,7 +189,7 @@ document.body.replaceChildren(JSON.stringify(seen));
 def test_keys_and_clicks_choose_the_step_whose_state_is_shown(jobs_page, tmp_path):
     browser = next(filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None)
     if browser is None:
-        pytest.skip("no Chromium on PATH")
+        pytest.skip("no Chromium on PATH; on Debian: apt-get install chromium")
     path = tmp_path / "page.html"
     path.write_text(jobs_page.replace("</body>", f"{PRESS}</body>"))
     quiet = ["--headless", "--disable-gpu", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"]

@@ -10,7 +10,7 @@ import pytest
 from conformance.judging.violation import RefinementViolation
 from conformance.own_raft.runs import runs_of
 
-pytest.importorskip("pysyncobj")
+pytest.importorskip("pysyncobj", reason="needs pip install pysyncobj")
 ADAPTER = Path(__file__).parents[3] / "examples" / "pysyncobj_node.py"
 FORGETS, EARLIER_TERMS = "Term, vote and log are on the disk", "A leader counts replicas only"
 DELETES, FALLS = "A follower deletes entries only where they conflict", "commitIndex never falls"

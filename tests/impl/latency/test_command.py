@@ -140,7 +140,7 @@ def test_the_same_seed_gives_the_same_bytes(tmp_path: Path, capsys: pytest.Captu
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "magic"), [("p.svg", b"<?xml"), ("p.png", b"\x89PNG")])
 def test_a_picture_is_drawn_and_is_the_same_for_the_same_seed(name: str, magic: bytes, tmp_path: Path) -> None:
-    pytest.importorskip("matplotlib", reason="matplotlib, an optional extra, is not installed")
+    pytest.importorskip("matplotlib", reason="needs pip install -e '.[graph]'")
     drawn = []
     for folder in ("one", "two"):
         (tmp_path / folder).mkdir()

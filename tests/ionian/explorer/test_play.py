@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 from tests.ionian.explorer.browser import choose, follow, look, press, search
 from tests.ionian.explorer.solutions import SOLUTIONS
 
@@ -22,6 +24,7 @@ def test_the_first_level_leads_to_the_second(raft: str, page: Any) -> None:
     assert page.get_by_text("cannot be done from here").is_visible()
 
 
+@pytest.mark.slow
 def test_two_leaders_are_possible_only_without_the_rule(raft: str, page: Any) -> None:
     page.goto(f"{raft}/Raft/play/3")
     choose(page, "n1 stands for election in term 1", "n2 stands for election in term 1", "n1 → n3 RequestVote, term 1")
@@ -39,6 +42,7 @@ def test_two_leaders_are_possible_only_without_the_rule(raft: str, page: Any) ->
     assert page.get_by_role("heading", name="Broken: election safety").is_visible()
 
 
+@pytest.mark.slow
 def test_figure_8_is_found_and_its_link_is_shared(raft: str, page: Any) -> None:
     page.goto(f"{raft}/Raft/play/10")
     follow(page.get_by_role("button", name="Remove this rule"))
@@ -57,6 +61,7 @@ def test_figure_8_is_found_and_its_link_is_shared(raft: str, page: Any) -> None:
     look(page, "figure-8")
 
 
+@pytest.mark.slow
 def test_a_search_can_be_cancelled(raft: str, page: Any) -> None:
     """With all rules there is nothing to find, so the search would go on for long."""
     page.goto(f"{raft}/Raft?term=3")

@@ -298,7 +298,7 @@ def test_whatever_the_order_of_lines_there_is_a_verdict(data: st.DataObject, tmp
 
 
 @pytest.mark.long
-@pytest.mark.skipif(importlib.util.find_spec("atheris") is None, reason="atheris is not installed")
+@pytest.mark.skipif(importlib.util.find_spec("atheris") is None, reason="needs pip install atheris")
 def test_the_fuzz_target_finds_nothing(tmp_path: Path) -> None:
     command = [sys.executable, "-m", "tests.model_check.traces.fuzz_ionian", str(tmp_path), "-max_total_time=60"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=300, check=False)

@@ -166,7 +166,7 @@ ionian.main()
 
 def test_timing_the_head_dies(tmp_path: Path) -> None:
     """Ray itself ends the command, after a minute. The folder has what is needed to go on."""
-    pytest.importorskip("ray")
+    pytest.importorskip("ray", reason="needs pip install -e '.[ray]'")
     command = [sys.executable, "-c", HEAD_DIES, "check", "paxos", "--on", "ray", "--save", str(tmp_path)]
     done = subprocess.run(command, env=os.environ | {"RAY_ADDRESS": ""}, capture_output=True, text=True, check=False, timeout=300)
     assert (done.returncode, done.stdout) == (1, "")
