@@ -7,6 +7,7 @@ import gc
 import logging
 import re
 import signal
+import sys
 from collections.abc import Callable
 
 import uvloop
@@ -54,6 +55,8 @@ def run(
     )
     logging.basicConfig(handlers=[handler])
     logging.getLogger("ionian").setLevel(level)
+    # While a thread works on the store, the event loop waits this long after each system call.
+    sys.setswitchinterval(0.001)
     try:
         uvloop.run(_until_stopped(config, on_ready, lifeline))
     except ReplicaError as error:
