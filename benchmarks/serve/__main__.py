@@ -118,20 +118,20 @@ async def _measure(effort: Effort, root: Path) -> list[Figures]:
     """The servers take turns, so that a change in the machine's speed reaches both."""
     programs = (IONIAN, ETCD)
     found = [Figures() for _ in programs]
+    for number, program in enumerate(programs):
+        with Cluster(program, root / f"large-{number}", 3) as cluster:
+            await _many_keys(cluster, found[number], effort.keys)
     with ExitStack() as opened:
         clusters = [
             opened.enter_context(Cluster(program, root / f"small-{number}", 3))
             for number, program in enumerate(programs)
         ]
-        for _ in range(effort.kills):
-            for cluster, figures in zip(clusters, found, strict=True):
-                await _failover(cluster, figures)
         for _ in range(effort.rounds):
             for cluster, figures in zip(clusters, found, strict=True):
                 await _rates(cluster, figures, effort.seconds)
-    for number, program in enumerate(programs):
-        with Cluster(program, root / f"large-{number}", 3) as cluster:
-            await _many_keys(cluster, found[number], effort.keys)
+        for _ in range(effort.kills):
+            for cluster, figures in zip(clusters, found, strict=True):
+                await _failover(cluster, figures)
     return found
 
 

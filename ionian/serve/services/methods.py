@@ -25,6 +25,8 @@ from ionian.serve.services.watchers import Watchers
 
 Send: TypeAlias = Callable[[bytes], Awaitable[None]]
 
+_SHORT_BYTES = 4 << 20
+
 
 @dataclass(frozen=True)
 class Method:
@@ -104,7 +106,10 @@ async def call(
     try:
         if member.leader is None or not member.is_ready.is_set():
             await _admit(member, method, needs_leader())
-        return await method.answer(checks.parse(method.request, data)) + member.signature
+        response = await method.answer(checks.parse(method.request, data))
+        if len(response) > _SHORT_BYTES:  # `join` lets the event loop run while it copies
+            return await asyncio.to_thread(b"".join, (response, member.signature))
+        return response + member.signature
     except CallError:
         raise
     except Exception as error:
