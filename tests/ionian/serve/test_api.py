@@ -117,6 +117,13 @@ def test_many_keys_at_once(client):
     assert client.Range(**EVERYTHING, revision=revision, count_only=True).count == len(keys)
 
 
+def test_a_large_answer_has_a_whole_header(client):
+    for number in range(5):
+        written = client.Put(key=b"%d" % number, value=bytes(1 << 20))
+    found = client.Range(**EVERYTHING)
+    assert (found.header, len(found.kvs)) == (written.header, 5)
+
+
 def test_fragments(client):
     for key in (b"a", b"b", b"c"):
         client.Put(key=key, value=bytes(1 << 20))
