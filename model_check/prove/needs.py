@@ -44,9 +44,9 @@ class Needs:
         self.protocol = protocol
         self.clusters = Clusters(protocol)
         self.outcomes: dict[Obligation, Discharge] = read_ledger(protocol)
-        self.stated: Mapping[str, ir.Property | ir.Refinement] = {
-            part.name: part for part in (*protocol.ir.safety_properties, *protocol.ir.refinements)
-        }
+        parts: list[ir.Property | ir.Refinement]
+        parts = [*protocol.ir.safety_properties, *protocol.ir.refinements]
+        self.stated: Mapping[str, ir.Property | ir.Refinement] = {part.name: part for part in parts}
         self.invariants = [prop.name for prop in protocol.ir.of_kind("invariant")]
         own = own_steps(protocol)
         self.is_recorded = own is not None
