@@ -76,6 +76,42 @@ def test_the_time_limit_ends_a_preparation(monkeypatch):
     assert (result.verdict, result.stopped) == ("inconclusive", "time limit of 0.05 s")
 
 
+@pytest.mark.parametrize("destructors", [1, 3])
+def test_the_time_limit_outlasts_destructors_that_discard_it(destructors, monkeypatch):
+    def wait():
+        for _ in range(1000):
+            time.sleep(0.01)
+
+    class Slow:
+        def __del__(self):
+            wait()
+
+    class Fails:
+        def __del__(self):
+            raise ValueError
+
+    def prepare_for_long(*_):
+        for _ in range(destructors):
+            Slow()
+        try:
+            wait()
+        finally:
+            Fails()
+        pytest.fail("not interrupted")
+
+    def report(discarded):
+        reported.append(discarded.exc_type)
+
+    reported = []
+    monkeypatch.setattr(sys, "unraisablehook", report)
+    monkeypatch.setattr(time_limit, "LEAST_PREPARATION", 0)
+    monkeypatch.setattr(interpreter, "explore", prepare_for_long)
+    result = check(Consensus, engine="interpreter", max_time=0.3)
+    assert (result.verdict, result.stopped) == ("inconclusive", "time limit of 0.3 s")
+    assert reported == [ValueError]
+    assert sys.unraisablehook is report
+
+
 def test_a_class_is_checked_at_its_default_scope():
     result = check(Consensus, engine="interpreter", max_time=math.inf)
     assert (result.verdict, result.origin.scope) == ("holds", Consensus.default_scope)
