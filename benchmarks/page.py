@@ -108,7 +108,8 @@ def conditions(**versions: str) -> str:
 
 def table(header: Row, rows: Iterable[Row]) -> str:
     """A table in Markdown."""
-    return "\n".join(f"| {' | '.join(line)} |" for line in (header, ["---"] * len(header), *rows))
+    first, *others = (f"| {' | '.join(line)} |" for line in (header, *rows))
+    return "\n".join([first, "|---" * len(header) + "|", *others])
 
 
 def target(aim: str, measured: Iterable[tuple[str, str, bool]]) -> list[Row]:

@@ -90,11 +90,9 @@ def table(found: dict[str, list[Opinion]], options: str = "") -> str:
     lines = [
         "# A second solver confirms the proofs",
         "",
-        f"cvc5 {cvc5.__version__} checked every query of every proof, with the lemmas that the ledger names. It had {SECONDS:g} s for each of "
-        f"{len(STRATEGIES)} strategies and two orders of the formulas.",
-        "*Confirmed* means that cvc5, too, shows that no counterexample exists. Where it did not decide, the proof rests on Z3 alone.",
-        "",
-        f"Written by `python -m proofs.second_solver{options}`.",
+        f"`python -m proofs.second_solver{options}` gives each query to cvc5 {cvc5.__version__}, with the ledger's lemmas, "
+        f"for {SECONDS:g} s in each of {len(STRATEGIES)} strategies and two orders.",
+        "Where it does not decide, the proof rests on Z3 alone. Times are processor seconds.",
         "",
         "| proof | queries | confirmed | contradicted | not decided | longest confirmed | all |",
         "|---|---|---|---|---|---|---|",
@@ -104,9 +102,6 @@ def table(found: dict[str, list[Opinion]], options: str = "") -> str:
         longest = max((o.seconds for o in all_ if o.answer == "unsat"), default=0.0)
         total = sum(o.seconds for o in all_)
         lines.append(f"| {name} | {len(all_)} | {count['unsat']} | {count['sat']} | {count['unknown']} | {longest:.1f} s | {total:.0f} s |")
-    lines += ["", "| strategy that decided the query | queries |", "|---|---|"]
-    decided = [o.strategy for all_ in found.values() for o in all_ if o.answer != "unknown"]
-    lines += [f"| {s} | {decided.count(s)} |" for s in dict.fromkeys(decided)]
     open_ = [(name, o) for name, all_ in found.items() for o in all_ if o.answer != "unsat"]
     if open_:
         lines += ["", "| proof | action | lemma | path | answer |", "|---|---|---|---|---|"]

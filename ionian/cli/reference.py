@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import inspect
 import pkgutil
+import re
+import textwrap
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
@@ -15,6 +17,7 @@ from ionian.cli.main import COMMANDS
 
 PAGE = Path(__file__).parents[2] / "docs" / "cli.md"
 MARK = "<!-- `python -m ionian.cli.reference` writes the rest of this page from the commands. -->"
+_ARGUMENT_OR_EXAMPLE = re.compile(r"^(?:SPEC|FILE|NAME|PROTOCOL|Examples?:|ionian) ")
 
 
 @dataclass(frozen=True, order=True)
@@ -41,13 +44,22 @@ def _rows(command: click.Command) -> Iterator[Row]:
     for option in command.params:
         record = option.get_help_record(click.Context(command))
         if record and isinstance(option, click.Option):
-            usage, meaning = (" ".join(text.split()).replace("|", "\\|") for text in record)
-            yield Row(max(option.opts, key=len), usage, meaning)
+            usage, meaning = (" ".join(text.split()) for text in record)
+            yield Row(max(option.opts, key=len), usage.removesuffix(" RANGE"), meaning)
 
 
-def _table(rows: Iterable[Row]) -> str:
-    lines = [f"| `{row.usage}` | {row.meaning} |" for row in rows]
-    return "\n".join(["| option | meaning |", "|---|---|", *lines]) if lines else ""
+def _list(rows: Iterable[Row]) -> str:
+    return "\n".join(f"- `{row.usage}`: {row.meaning}" for row in rows)
+
+
+def _description(command: click.Command) -> Iterator[str]:
+    """The summary, and what help says of arguments and examples. Other pages explain the rest."""
+    summary, *paragraphs = inspect.cleandoc(command.help or "").split("\n\n")
+    yield summary
+    for paragraph in paragraphs:
+        lines = paragraph.removeprefix("\b\n")
+        if _ARGUMENT_OR_EXAMPLE.search(lines):
+            yield lines if lines == paragraph else textwrap.indent(lines, "    ")
 
 
 def _section(name: str, command: click.Command, shared: Mapping[str, Row]) -> Iterator[str]:
@@ -55,9 +67,9 @@ def _section(name: str, command: click.Command, shared: Mapping[str, Row]) -> It
     arguments = [piece for one in command.params for piece in one.get_usage_pieces(context)]
     yield f"## ionian {name}"
     yield f"`{' '.join(['ionian', name, *arguments])}`"
-    yield inspect.cleandoc(command.help or "").replace("\b\n", "")
+    yield from _description(command)
     rows = list(_rows(command))
-    yield _table(row for row in rows if row not in shared.values())
+    yield _list(row for row in rows if row not in shared.values())
     if names := [f"`{row.name}`" for row in rows if row in shared.values()]:
         yield f"[Shared options](#shared-options): {', '.join(names)}."
 
@@ -69,7 +81,7 @@ def current(page: str) -> str:
     for row, count in uses.most_common():
         if count > 1:
             shared.setdefault(row.name, row)
-    parts = [page.partition(MARK)[0] + MARK, "## Shared options", _table(sorted(shared.values()))]
+    parts = [page.partition(MARK)[0] + MARK, "## Shared options", _list(sorted(shared.values()))]
     for name, command in commands():
         parts += _section(name, command, shared)
     return "\n\n".join(filter(None, parts)) + "\n"

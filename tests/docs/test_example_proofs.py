@@ -12,9 +12,15 @@ from ionian.cli.main import run
 from tests.docs.test_example_protocols import FOLDER, INDEX, REMOVALS, SPECS, STATES, example
 
 SECTION = INDEX.partition("\n## What can be proved\n")[2]
-NAME = r"\[(\w+\.py)\]\(\S+\)"
-PROVED = re.findall(rf"^\| {NAME} \| {NAME} \| (\d+) \| \| \|$", SECTION, flags=re.MULTILINE)
-REFUSED = re.findall(rf"^\| {NAME} \| no \| \| (.+?) \| .+ \|$", SECTION, flags=re.MULTILINE)
+PROVED = [
+    (proof.replace("_proof", ""), proof, lemmas)
+    for proof, lemmas in re.findall(r"^\| \[(\w+\.py)\]\(\S+\) \| (\d+) \|$", SECTION, re.MULTILINE)
+]
+REFUSED = [
+    (spec, construct)
+    for specs, construct in re.findall(r"^\| (`.+?) \| (.+?) \| .+ \|$", SECTION, re.MULTILINE)
+    for spec in re.findall(r"\w+\.py", specs)
+]
 PROOFS = {spec: proof for spec, proof, _ in PROVED}
 
 

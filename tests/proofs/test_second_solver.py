@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+import re
+from itertools import islice
+from pathlib import Path
+
 import pytest
 import z3
 
 from model_check.prove.obligations import Obligation
 from model_check.prove.prover import Limits, Prover
+from proofs import second_solver
 from proofs.paxos import PaxosProof
 from proofs.raft import RaftProof
 from proofs.second_solver import STRATEGIES, ask, opinions, script
@@ -61,3 +66,19 @@ def test_the_second_solver_finds_a_model_where_lemmas_are_missing():
     obligation = Obligation("phase_2b", "votes_bind")
     (query,) = prover.encoding.queries(obligation)
     assert ask(script(prover, query, ()), STRATEGIES[0], 10.0) == "sat"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("options", "folder", "proofs"), [([], "", 4), (["--deployed"], "deployed", 1)])
+def test_the_command_writes_its_page(options, folder, proofs, tmp_path, monkeypatch):
+    """With two queries of each proof."""
+    pytest.importorskip("cvc5", reason="needs pip install -e '.[second-solver]'")
+    stored = Path(second_solver.__file__).parent / folder / "second-solver.md"
+    (tmp_path / "deployed").mkdir()
+    monkeypatch.setattr(second_solver, "__file__", str(tmp_path / "second_solver.py"))
+    monkeypatch.setattr(second_solver, "opinions", lambda proof: islice(opinions(proof), 2))
+    second_solver.main(options, standalone_mode=False)
+    written = (tmp_path / folder / stored.name).read_text()
+    assert written.count("Proof | 2 | 2 | 0 | 0 |") == proofs
+    words = [re.sub(r"cvc5 [\d.]+", "", page).partition("|---")[0] for page in (written, stored.read_text())]
+    assert words[0] == words[1]
