@@ -44,7 +44,7 @@ SHOWN = {
     "AppendReply acknowledges one entry too many": Shows(0, "handle_append_entries", "send"),
     "a leader commits an entry of an earlier term by counting its copies": Shows(0, "advance_commit", "receive"),
     "a leader commits with one copy too few": Shows(0, "advance_commit", "step"),
-    "a leader counts its own copy before it is on disk": Shows(13, "lose_unwritten", "start"),
+    "a leader counts its own copy before it is on disk": Shows(50, "lose_unwritten", "start"),
     "a follower commits entries that AppendEntries did not cover": Shows(59, "handle_append_entries", "receive"),
     "compaction drops one entry too many": Shows(62, "restart", "start", long=True),
     "a restored snapshot loses its last term": Shows(8, "restart", "start"),
@@ -58,7 +58,7 @@ SHOWN = {
     "AppendReply acknowledges the whole log": Shows(2, "handle_append_entries", "receive", long=True),
     "a follower skips the first new entry": Shows(6, "handle_append_entries", "receive"),
     "new entries get the previous term": Shows(0, "client_request", "receive"),
-    "a heartbeat carries the wrong prev_log_term": Shows(16, "append_entries", "send"),
+    "a heartbeat carries the wrong prev_log_term": Shows(59, "append_entries", "send"),
 }
 RARE = "takes a rarer run: a trace of it stands in test_ionian_traces.py"
 KNOWS_LESS = "harmless: a leader that knows less sends again what the follower has, and commits later"
@@ -84,7 +84,6 @@ NOT_SHOWN = {
     "a finished write counts for entries that replaced it": "needs a leader whose own entries are replaced while it writes them, and that crashes then",
 }
 """What `ionian refine impl raft` finds and these few runs do not."""
-QUICK = ("a node votes twice in one term", "AppendReply leaves before the entries are on disk")
 
 
 def _first_invalid_line(name: str, folder: Path) -> dict[str, object]:
@@ -103,8 +102,8 @@ def test_all_mistakes_of_the_core_are_spoken_of() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", [pytest.param(name, marks=[] if name in QUICK else pytest.mark.long) for name in SHOWN])
+@pytest.mark.parametrize("name", SHOWN)
 def test_a_planted_mistake_is_refused_where_it_shows(name: str, tmp_path: Path) -> None:
     found = _first_invalid_line(name, tmp_path)
-    assert found["verdict"] == "invalid"
+    assert found["verdict"] == "invalid", "if the simulator has changed, ionian_mutant.py finds another seed"
     assert (found["action"], found["text"]["event"]) == (SHOWN[name].action, SHOWN[name].event)
