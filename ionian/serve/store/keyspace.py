@@ -21,6 +21,8 @@ NO_END = b"\0"
 """As the end of a range: all keys from its start on. An empty end means one key."""
 _CHANGE_COST = 128
 """About the bytes of memory that a change takes, besides its key and its record."""
+_FORGOTTEN = b"\n\0"
+"""A `KeyValue` without contents. It says that a key existed before the last compaction."""
 
 
 def covers(start: bytes, end: bytes, key: bytes) -> bool:
@@ -96,17 +98,22 @@ class Keyspace:
         return earlier
 
     def compact(self, revision: int) -> None:
-        """Forget the changes before a revision."""
+        """Forget the changes before a revision, and what its own changes have replaced."""
         history = self.history
-        position = history.position(revision)
-        gone = history[:position]
-        for key, record, earlier in zip(gone.keys, gone.records, gone.earlier, strict=True):
-            if earlier:
-                self.size -= _cost(key, earlier)
-            if not record:
-                self.size -= _cost(key, record)
-        self.history = history[position:]
+        self._release(history.position(self.compacted + 1), history.position(revision + 1))
+        self.history = history[history.position(revision) :]
         self.compacted = revision
+
+    def _release(self, first: int, end: int) -> None:
+        """Give back the quota of replaced records and deletions, in a part of the history."""
+        history = self.history
+        for position in range(first, end):
+            key = history.keys[position]
+            if earlier := history.earlier[position]:
+                self.size -= _cost(key, earlier)
+                history.earlier[position] = _FORGOTTEN
+            if not history.records[position]:
+                self.size -= _cost(key, b"")
 
     def count(self, start: bytes, end: bytes) -> int:
         """The number of keys in a range."""
@@ -163,6 +170,7 @@ class Keyspace:
             keyspace._replace(key, record)
         for change in zip(saved["revisions"], saved["keys"], saved["records"], strict=True):
             keyspace.write(*change)
+        keyspace._release(0, keyspace.history.position(keyspace.compacted + 1))
         return keyspace
 
 

@@ -18,7 +18,7 @@ from benchmarks.serve.clusters import IONIAN, PATIENCE, Cluster, environment, fe
 from ionian.cli.main import run
 from ionian.serve.start.flags import Flags, configure
 from ionian.serve.start.local import configure_all
-from tests.ionian.serve.clients import EVERYTHING, Client, Watch, grpc, refusal
+from tests.ionian.serve.clients import EVERYTHING, Client, Watch, etcdctl, grpc, needs_etcd, refusal
 
 
 @pytest.fixture
@@ -182,6 +182,20 @@ def test_the_quota(tmp_path):
         (alarm,) = client.Alarm().alarms
         client.Alarm(action="DEACTIVATE", memberID=alarm.memberID, alarm=alarm.alarm)
         client.Put(key=b"a", value=bytes(30_000))
+
+
+@needs_etcd
+@pytest.mark.slow
+def test_etcdctl_disarms_the_alarm(tmp_path):
+    with Cluster(IONIAN, tmp_path, 1, "--quota-backend-bytes=50000") as cluster:
+        at, value = cluster.nodes[0].client, "x" * 30_000
+        etcdctl(at, "put", "a", value)
+        assert "space exceeded" in etcdctl(at, "put", "b", value, status=1)
+        etcdctl(at, "del", "a")
+        etcdctl(at, "compact", "3")
+        assert "space exceeded" in etcdctl(at, "put", "b", value, status=1)
+        assert "NOSPACE" in etcdctl(at, "alarm", "disarm")
+        assert etcdctl(at, "put", "b", value) == "OK\n"
 
 
 @pytest.mark.slow

@@ -10,6 +10,7 @@ from impl.runtime.machine import parts
 from ionian import LongWork, assert_replicates
 from ionian.serve.api import messages as pb
 from ionian.serve.store import commands, piecemeal
+from ionian.serve.store.keyspace import Keyspace
 from ionian.serve.store.store import Store
 
 KEYS = [b"a", b"b", b"c", b"d"]
@@ -80,6 +81,23 @@ def test_every_old_revision_is_what_it_was():
     assert 1 < keyspace.compacted < keyspace.revision - 20
     for revision in range(keyspace.compacted, keyspace.revision + 1):
         assert keyspace.records_at(revision, b"a", b"d") == states[revision]
+
+
+@pytest.mark.parametrize("value", [b"", bytes(1000)], ids=["small", "large"])
+def test_a_compaction_frees_what_the_last_revision_has_deleted(value):
+    keyspace = Keyspace()
+    keys = [b"%d" % number for number in range(10)]
+    for revision, record in ((2, b"record" + value), (3, b"")):
+        for key in keys:
+            keyspace.write(revision, key, record)
+    keyspace.compact(3)
+    assert keyspace.size == Keyspace.restored(keyspace.snapshot()).size == 0
+    assert keyspace.history.keys == keys, "a watcher may still ask for the deletions"
+    assert sum(map(len, keyspace.history.earlier)) <= 2 * len(keys)
+    keyspace.write(4, b"a", b"record")
+    size = keyspace.size
+    keyspace.compact(4)
+    assert keyspace.size == size > 0
 
 
 @pytest.mark.parametrize(("later", "survives"), [(commands.Renew(2, 0), False), (commands.Renew(1, 0), True), (commands.Lead(2, 0), True)])
