@@ -10,12 +10,16 @@ from ionian.cli.main import run
 from tests.docs import test_evidence, test_readme
 from tests.docs.pages import DOCS
 
+EXAMPLES = DOCS.parent / "examples" / "protocols"
 TUTORIALS = {"explore-in-the-browser.md", "prove-a-spec.md", "serve.md", "traces.md"}
 """Their own tests follow these pages from top to bottom."""
 ELSEWHERE = {
     *test_readme.COMMANDS,
     *(f"ionian {command}" for command in test_evidence.CHECKED),
     "ionian check paxos --acceptors 3 --ballots 4 --values 2 --max-time 1 --save runs/paxos",
+    # `.ci/ray` runs these two, in a network of their own.
+    "ionian check raft --on ray",
+    "ionian check paxos --ballots 4 --save DIR --on ray",
     "ionian latency --topology my-regions.toml --nodes 5 --json figures.json --plot figures.svg",
     "ionian trace merge a.ndjson b.ndjson c.ndjson | ionian trace validate -",
 }
@@ -24,12 +28,15 @@ PLACEHOLDER = re.compile(r"\b(?!DIR)[A-Z]{3,}\b|[{*]")
 
 FEWER_RUNS = {"--seeds 1000": "--seeds 2", "--runs 100": "--runs 3"}
 NEEDS = {"history.ndjson": "run raft --history history.ndjson"}
-STATUS = {"ionian check elections --unfair wait_longer": 1}
+STATUS = {
+    "ionian check elections --unfair wait_longer": 1,
+    'ionian check examples/protocols/fenced_lock.py --without "refuse old tokens"': 1,
+}
 QUICK = ("ionian list", "ionian export")
 
 
 def shown():
-    for page in sorted(DOCS.glob("*.md")):
+    for page in [*sorted(DOCS.glob("*.md")), EXAMPLES / "README.md"]:
         if page.name not in TUTORIALS:
             text = page.read_text(encoding="utf-8")
             yield from re.findall(r"`(ionian \w+ [^`\n]+)`", text)
@@ -41,7 +48,7 @@ COMMANDS = sorted({c for c in shown() if not PLACEHOLDER.search(c)} - ELSEWHERE 
 
 
 def test_commands_are_found_in_prose_blocks_and_help():
-    some = {"ionian list raft", "ionian check raft --on ray", "ionian run raft --runs 100"}
+    some = {"ionian list raft", "ionian check raft --thorough", "ionian run raft --runs 100"}
     assert some <= set(COMMANDS)
 
 
@@ -50,8 +57,6 @@ def test_commands_are_found_in_prose_blocks_and_help():
     [pytest.param(c, marks=() if c.startswith(QUICK) else pytest.mark.long) for c in COMMANDS],
 )
 def test_a_command_works(command, tmp_path, monkeypatch):
-    if "--on ray" in command:
-        pytest.importorskip("ray", reason="needs `pip install -e '.[ray]'`")
     monkeypatch.chdir(tmp_path)
     for folder in ("docs", "examples", "spec"):
         Path(folder).symlink_to(DOCS.parent / folder)

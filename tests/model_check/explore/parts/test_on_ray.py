@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import os
 import random
+import re
 import signal
 import subprocess
 import sys
 import threading
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import Any
 
@@ -23,6 +24,7 @@ from model_check.explore.contract import Save
 from model_check.explore.parts import search
 from spec.language import IonianError, Scope
 from spec.paxos import Paxos
+from tests.docs.pages import section
 
 pytestmark = pytest.mark.long
 
@@ -171,3 +173,38 @@ def test_timing_the_head_dies(tmp_path: Path) -> None:
     done = subprocess.run(command, env=os.environ | {"RAY_ADDRESS": ""}, capture_output=True, text=True, check=False, timeout=300)
     assert (done.returncode, done.stdout) == (1, "")
     assert answer(check(PAXOS, save=Save(tmp_path, resume=True))) == answer(check(PAXOS))
+
+
+def ionian(command: str, address: str, folder: Path) -> str:
+    """Run a command of the manual, in a process of its own."""
+    words = [sys.executable, "-m", *command.split()]
+    settings = os.environ | {"RAY_ADDRESS": address}
+    return subprocess.check_output(words, cwd=folder, env=settings, text=True, timeout=900)
+
+
+@pytest.mark.parametrize(
+    ("page", "heading"), [("check.md", "Many machines"), ("performance.md", "Further costs")]
+)
+def test_timing_a_command_of_the_manual_starts_ray(page: str, heading: str, tmp_path: Path) -> None:
+    pytest.importorskip("ray", reason="needs pip install -e '.[ray]'")
+    (command,) = re.findall(r"ionian check .* --on ray", section(page, heading))
+    assert "\nHOLDS" in ionian(command, "", tmp_path)
+
+
+def test_timing_the_cluster_of_the_manual(tmp_path: Path) -> None:
+    """With `--block`, each `ray start` stays a child of the test, which can so end it."""
+    pytest.importorskip("ray", reason="needs pip install -e '.[ray]'")
+    text = section("check.md", "Many machines").replace("FIRST", "127.0.0.1")
+    (address,) = re.findall(r"`RAY_ADDRESS=([\d.:]+)`", text)
+    head, other = re.findall(r"`ray (start [^`]*)`", text)
+    ray = Path(sys.executable).with_name("ray")
+    small = ["--block", "--num-cpus=1", f"--object-store-memory={100 << 20}"]
+    settings = os.environ | {"PYTHONUNBUFFERED": "1"}
+    with ExitStack() as running:
+        for words in (head, other):
+            command = [ray, *words.split(), *small]
+            node = subprocess.Popen(command, env=settings, stdout=subprocess.PIPE, text=True)
+            running.enter_context(node)
+            running.callback(node.terminate)
+            assert any("Ray runtime started" in line for line in node.stdout)
+        assert "185,369 states" in ionian("ionian check paxos --on ray", address, tmp_path)

@@ -1,0 +1,85 @@
+"""Runs the `python`, `pytest` and `java` commands that the pages name, at a small size."""
+
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from ionian.cli.main import run
+from tests.docs.pages import DOCS
+from tests.docs.test_index import FOLDERS, PAGES, ROOT
+from tests.model_check.tlc import JAR
+
+TEXT = "".join(page.read_text(encoding="utf-8") for page in PAGES if ROOT / "tests" not in page.parents)
+PROGRAMS = set(re.findall(r"`python (-m [^`]+|tests/[^`]+)`", TEXT))
+SELECTIONS = sorted(set(re.findall(r"`(?:\w+=\S+ )?pytest ([^`]+)`", TEXT)))
+
+QUICK = ["", ".guidance", ".implementation", ".inference", ".proofs", ".throughput"]
+SMALLER = {
+    **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
+    "-m benchmarks.mutation": "-m benchmarks.mutation --again --size 1 --seeds 1",
+    "-m proofs.ledger FILE": "-m proofs.ledger examples/protocols/fenced_lock_proof.py",
+    "-m proofs.ledger raft": "-m proofs.ledger paxos",
+    "-m proofs.ledger deployed-raft": "-m proofs.ledger voting",
+    "-m tests.model_check.tlc": "-m tests.model_check.tlc consensus 3",
+    "-m tests.model_check.traces.random_traces 10000": "-m tests.model_check.traces.random_traces 30",
+    "tests/model_check/all_engines/compare_engines.py 0 10000 --log specs.ndjson": (
+        "tests/model_check/all_engines/compare_engines.py 0 10 --log specs.ndjson"
+    ),
+}
+ELSEWHERE = {
+    *(f"-m benchmarks.{name}" for name in ("against_release", "runtime", "serve")),
+    *(f"-m proofs.second_solver{option}" for option in ("", " --deployed")),
+}
+"""tests/benchmarks and tests/proofs run these."""
+NO_TLC = f"set {JAR} to the path of tla2tools.jar to run TLC"
+
+
+def test_the_tables_name_only_commands_that_are_shown():
+    assert {*SMALLER, *ELSEWHERE, "-m proofs.study"} <= PROGRAMS
+    assert "-m planted" in SELECTIONS
+
+
+@pytest.fixture
+def checkout(tmp_path):
+    """A copy, because some programs rewrite pages and ledgers."""
+    for folder in FOLDERS:
+        shutil.copytree(ROOT / folder, tmp_path / folder)
+    return tmp_path
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("program", sorted(PROGRAMS - ELSEWHERE))
+def test_a_program_works(program, checkout):
+    if program.endswith(".mutation"):
+        pytest.importorskip("mutmut", reason="needs pip install -e '.[mutation]'")
+    if program.endswith(".tlc") and JAR not in os.environ:
+        pytest.skip(NO_TLC)
+    command = [sys.executable, *shlex.split(SMALLER.get(program, program))]
+    settings = os.environ | {"PYTHONPATH": str(checkout)}
+    done = subprocess.run(command, cwd=checkout, env=settings, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("selection", SELECTIONS)
+def test_a_choice_of_tests_finds_some(selection):
+    command = [sys.executable, "-m", "pytest", "--collect-only", "-q", *shlex.split(selection)]
+    assert "::test_" in subprocess.check_output(command, cwd=ROOT, text=True)
+
+
+@pytest.mark.long
+@pytest.mark.skipif(JAR not in os.environ, reason=NO_TLC)
+def test_tlc_checks_an_export_as_the_page_says(tmp_path, monkeypatch):
+    page = (DOCS / "for-tla-users.md").read_text(encoding="utf-8")
+    export, cd, java = map(str.split, re.findall(r"^    ((?:ionian|cd|java) .*)", page, re.MULTILINE))
+    monkeypatch.chdir(tmp_path)
+    assert run(export[1:]) == 0
+    command = [os.environ[JAR] if word.endswith(".jar") else word for word in java]
+    printed = subprocess.check_output(command, cwd=cd[1], text=True)
+    assert "No error has been found" in printed
+    assert " 185369 distinct states found, 0 states left" in printed
