@@ -89,7 +89,7 @@ class Agreement:
         self.taken = Counter[tuple[str, int]]()
         self.values = Counter[tuple[str, bool]]()
         self._properties: dict[tuple[str, bool], Formula] = {}
-        self._goals: dict[str, Solutions] = {}
+        self._goals: dict[str, list[Solutions]] = {}
 
     def possible(self) -> set[tuple[str, int]]:
         """The paths whose facts the encoding does not find contradictory."""
@@ -154,7 +154,7 @@ class Agreement:
             found = {
                 "true": bool(self._formula(prop, True)(structure, {})),
                 "not false": not self._formula(prop, False)(structure, {}),
-                "irrefutable": next(self._goal(prop).of(structure), None) is None,
+                "irrefutable": all(next(case.of(structure), None) is None for case in self._goal(prop)),
             }
             differences += [f"{prop.name} is {expected} in CPython; {how}: {value}\n{state}" for how, value in found.items() if value != expected]
         return differences
@@ -164,11 +164,13 @@ class Agreement:
             self._properties[prop.name, truth] = Formula(self.encoding.formulas.holds(prop.body, Frame({}, self.encoding.state), truth, None))
         return self._properties[prop.name, truth]
 
-    def _goal(self, prop: ir.Property) -> Solutions:
+    def _goal(self, prop: ir.Property) -> list[Solutions]:
+        """Each side of a disjunction has its own witnesses. Together, they would multiply."""
         if prop.name not in self._goals:
             ground = Ground(goal=True)
             goal = self.encoding.formulas.holds(prop.body, Frame({}, self.encoding.state), False, ground)
-            self._goals[prop.name] = Solutions([*ground.facts, goal])
+            cases = goal.children() if z3.is_or(goal) else [goal]
+            self._goals[prop.name] = [Solutions([*ground.facts, case]) for case in cases]
         return self._goals[prop.name]
 
 
