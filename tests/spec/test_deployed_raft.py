@@ -41,7 +41,7 @@ def test_two_servers():
 @pytest.mark.long
 def test_three_servers_down_to_a_depth():
     found = check(DeployedRaft(THREE), symmetry=True, max_depth=14)
-    assert (found.verdict, found.distinct_states) == ("holds", 2_143_519)
+    assert (found.verdict, found.distinct_states) == ("holds", 2_145_104)
 
 
 @pytest.mark.long
