@@ -152,5 +152,8 @@ def test_tlc_agrees_on_liveness(tmp_path: Path) -> None:
     verdicts = []
     for protocol in islice(needing_fairness(tmp_path), 20):
         verdicts.append(judge(protocol, counted=False).verdict)
-        assert verdicts[-1] == check(protocol).verdict, export(protocol)[0]
+        ours = check(protocol)
+        # A run that only the scope ends is no error for TLC, and leaves Ionian's verdict open.
+        ended_by_scope = ours.verdict == "inconclusive" and ours.unjudged is not None
+        assert verdicts[-1] == ("holds" if ended_by_scope else ours.verdict), export(protocol)[0]
     assert set(verdicts) == {"holds", "violated"}
