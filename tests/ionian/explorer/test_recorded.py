@@ -59,8 +59,18 @@ def test_each_step_stands_beside_a_line_of_its_node(file: Path, invalid: int) ->
     branch_off(behaviours)
 
 
+HISTORIES = ("history.ndjson.gz", "nanoseconds.ndjson", "note.ndjson", "zero-time.ndjson")
+TRACES = sorted(file for file in DATA.glob("*/*.ndjson*") if file.name not in HISTORIES)
+
+
+@pytest.mark.parametrize("name", HISTORIES)
+def test_a_history_among_the_traces_opens_as_a_history(name: str) -> None:
+    found = open_file(Behaviours(Raft()), name, (DATA / "as-people-have-them" / name).read_bytes())
+    assert found.verdict == ("not_linearizable" if name == "nanoseconds.ndjson" else "linearizable")
+
+
 @pytest.mark.long
-@pytest.mark.parametrize("file", sorted(DATA.glob("*/*.ndjson*")), ids=lambda file: file.name)
+@pytest.mark.parametrize("file", TRACES, ids=lambda file: file.name)
 def test_every_recorded_trace_can_be_opened_and_left(file: Path) -> None:
     behaviours = opened(file.read_bytes())
     assert recorded_view(behaviours, behaviours.end)["picture"].nodes
