@@ -118,9 +118,14 @@ def _reads_the_old_state(original: Callable[..., Any]) -> Callable[..., Any]:
     return copy
 
 
+REPLACED: list[str] = []
+"""The pieces of the loops that some mutant replaces."""
+
+
 def _text_with(old: str, new: str) -> Callable[[Program], str]:
     """The program's text with one change in its loops."""
     original = Program._text
+    REPLACED.append(old)
 
     def text(self: Program) -> str:
         return original(self).replace(old, new)
@@ -167,7 +172,7 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "a walk's bad step goes on": (Program, "_text", _text_with("notes[STEP_PROPERTY] = bad\n            return\n", "notes[STEP_PROPERTY] = bad\n")),
     "messages are sent whenever": (Program, "_text", _text_with("            if EAGER:\n", "            if False:\n")),
     "any step sends": (Layout, "cover", lambda *_: {}),
-    "one fingerprint hides another": (Program, "_text", _text_with("spot, WIDE) == mark and", "spot, WIDE) != np.uint64(0) and")),
+    "one fingerprint hides another": (Program, "_text", _text_with("(print_at(recent, spot, WIDE) ^ mark)", "np.uint64(print_at(recent, spot, WIDE) == 0)")),
 }
 
 NAMES = tuple(_MUTANTS)
