@@ -2,6 +2,8 @@
 
 import re
 import shlex
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -28,10 +30,7 @@ PLACEHOLDER = re.compile(r"\b(?!DIR)[A-Z]{3,}\b|[{*]")
 
 FEWER_RUNS = {"--seeds 1000": "--seeds 2", "--runs 100": "--runs 3"}
 NEEDS = {"history.ndjson": "run raft --history history.ndjson"}
-STATUS = {
-    "ionian check elections --unfair wait_longer": 1,
-    'ionian check examples/protocols/fenced_lock.py --without "refuse old tokens"': 1,
-}
+VIOLATES = ("--unfair", "--without")
 QUICK = ("ionian list", "ionian export")
 
 
@@ -60,10 +59,12 @@ def test_a_command_works(command, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     for folder in ("docs", "examples", "spec"):
         Path(folder).symlink_to(DOCS.parent / folder)
-    expected = STATUS.get(command, 0)
+    expected = int(any(option in command for option in VIOLATES))
     for many, few in FEWER_RUNS.items():
         command = command.replace(many, few)
     words = shlex.split(command)[1:]
     if words[1] in NEEDS:
         assert run(NEEDS[words[1]].split()) == 0
-    assert run(words) == expected
+    # In a process of its own, because --max-memory counts all of it.
+    done = subprocess.run([sys.executable, "-m", "ionian", *words], check=False)
+    assert done.returncode == expected

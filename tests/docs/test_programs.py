@@ -49,6 +49,8 @@ def checkout(tmp_path):
     """A copy, because some programs rewrite pages and ledgers."""
     for folder in FOLDERS:
         shutil.copytree(ROOT / folder, tmp_path / folder)
+    for file in (*ROOT.glob("*.md"), ROOT / "pyproject.toml", ROOT / "setup.py"):
+        shutil.copy(file, tmp_path)
     return tmp_path
 
 
