@@ -142,14 +142,17 @@ def test_renewals_keep_their_order(client):
 
 @pytest.mark.slow
 def test_a_lease_ends_in_time_and_not_before(client):
-    lease = client.LeaseGrant(TTL=3).ID
-    client.Put(key=b"a", lease=lease)
-    with Watch(client) as watch:
-        watch.create(key=b"a")
+    for _ in range(20):  # a busy machine may renew too late
+        lease = client.LeaseGrant(TTL=3).ID
+        revision = client.Put(key=b"a", lease=lease).header.revision
         time.sleep(1)
         renewed_at = time.monotonic()
-        if client.renew(lease)[0].TTL == 0:
-            pytest.skip("this machine is too busy to renew a lease within two seconds")
+        if client.renew(lease)[0].TTL:
+            break
+    else:
+        pytest.fail("no renewal came in time")
+    with Watch(client) as watch:
+        watch.create(key=b"a", start_revision=revision + 1)
         assert watch.events(1)[0].type == kv_pb2.Event.DELETE
         assert time.monotonic() - renewed_at >= 3
     assert client.LeaseTimeToLive(ID=lease).TTL == -1

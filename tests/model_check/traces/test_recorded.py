@@ -10,7 +10,7 @@ from model_check.traces.validate import check_trace
 
 FOLDERS = [parent / "shared" / "data" for parent in Path(__file__).parents]
 DATA = next((folder for folder in FOLDERS if folder.is_dir()), Path("none"))
-pytestmark = pytest.mark.skipif(not DATA.is_dir(), reason="no folder shared/data beside the repository")
+pytestmark = pytest.mark.skipif(not DATA.is_dir(), reason="needs the recorded traces that this file names, in ../shared/data")
 
 INVALID = {
     "hashicorp-raft/refused-empty-first-call-commits-a-stale-tail": (123, "a must not set commit_index to 7: this append_entries has leader_commit 7"),
