@@ -34,6 +34,11 @@ class Operator:
             self.is_done = False
             self._ask(0, None)
 
+    def log_ends(self) -> list[int]:
+        """The last index of each running node that is to be a voter."""
+        nodes = (host.node for host in self._hosts if host.id in self.goal.voters)
+        return [node.log.last_index for node in nodes if node is not None]
+
     def _ask(self, _target: int, _detail: None) -> None:
         for host in self._hosts:
             node = host.node

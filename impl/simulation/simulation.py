@@ -149,6 +149,16 @@ class Simulation:
             self.run(min(end, self.now + _GLANCE))
         return self.operator.is_done
 
+    def outruns_a_voter(self) -> bool:
+        """Run on for half an election timeout. Whether a wanted voter still lacks earlier entries.
+
+        A change rightly waits for such a node. It may never catch up while the clients write.
+        """
+        longest = max(self.operator.log_ends(), default=0)
+        ticks = self.cluster.settings.get("election_ticks", 10)
+        self.run(self.now + ticks * self.cluster.tick // 2)
+        return any(end < longest for end in self.operator.log_ends())
+
     def inject(self, fault: Fault) -> None:
         """Add a fault that begins now or later."""
         self.schedule(fault.at - self.now, self._fault_begins, 0, fault)

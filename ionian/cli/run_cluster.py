@@ -248,6 +248,7 @@ def _run(
     try:
         simulation.run(end)
         changed = simulation.completes_change(_PATIENCE * SECOND)
+        overloaded = not changed and simulation.outruns_a_voter()
         end = simulation.now
         if changed and "crash" in faults:
             for outage in draw_outage(seed, simulation.operator.goal.voters, end, end - 1 + 2 * _PATIENCE * SECOND):
@@ -255,6 +256,8 @@ def _run(
                 simulation.inject(outage)
         served = simulation.serves_clients(_PATIENCE * SECOND)
         simulation.settle(workload.patience)
+        if overloaded:
+            changed = simulation.completes_change(_PATIENCE * SECOND)
     except Exception as error:  # any exception of the implementation under test is a finding
         return Run(simulation, schedule, error=error)
     except KeyboardInterrupt:

@@ -9,6 +9,7 @@ import pytest
 
 from impl.raft import Raft, membership, reads
 from impl.raft.log import Log
+from impl.simulation.clients import Clients
 from impl.simulation.simulation import Simulation
 from ionian.cli.main import run
 
@@ -146,6 +147,28 @@ def test_leases_are_safe_within_their_bound_on_drift_only(capsys):
     out = capsys.readouterr().out
     assert "Clocks drift by up to 90%, but the leases allow for 5% (max_drift)." in out
     assert "\nNOT LINEARIZABLE" in out
+
+
+@pytest.mark.slow
+def test_a_change_may_wait_for_a_voter_that_the_clients_outrun(capsys):
+    """One voter commits alone, faster than messages of one entry carry them to the new ones."""
+    assert run(["run", "raft", "--seed", "14"]) == 0
+    assert capsys.readouterr().out.startswith("LINEARIZABLE")
+
+
+def test_a_change_that_waits_for_idle_clients_without_need(monkeypatch, capsys):
+    def have_caught_up(node):
+        return clients_have_stopped and caught_up(node)
+
+    def stop(clients, stop=Clients.stop):
+        clients_have_stopped.append(True)
+        stop(clients)
+
+    clients_have_stopped, caught_up = [], membership.have_caught_up
+    monkeypatch.setattr(membership, "have_caught_up", have_caught_up)
+    monkeypatch.setattr(Clients, "stop", stop)
+    assert run(["run", "raft", "--seconds", "1", "--clients", "1", "--faults", "members"]) == 1
+    assert "DIVERGES  impl/raft does not complete a change of members" in capsys.readouterr().out
 
 
 def test_a_change_of_members_that_never_ends(monkeypatch, capsys):
