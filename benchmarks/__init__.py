@@ -16,7 +16,7 @@ Modules:
 - `proofs.py`, `guidance.py`, `latency.py`: proofs, guided runs, and the output in docs/simulate-a-cluster.md.
 - `mutation/`: which mechanical changes of `impl/raft` the refinement tests find.
 - `inference/`: `prove --suggest` on textbook protocols, and on Paxos.
-- `audit.py`, `explorer.py`: the cost of the audit, and of a step in the browser.
+- `audit.py`: the cost of the audit.
 - `paxos_states.py`: counts the states of Paxos without a search.
 - `page.py`: tables, targets and `--write`.
 """

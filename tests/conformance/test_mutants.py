@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from conformance.making.limits import limits_restored
-from tests.conformance.mutants import PATIENCE, TABLE, NotApplicable, Replacement, catch, everyone, planted
+from tests.conformance.mutants import TABLE, NotApplicable, Replacement, catch, everyone, planted
 
 QUICK = (
     "a candidate leads with one vote too few",
@@ -23,8 +23,8 @@ QUICK = (
 @pytest.mark.planted
 @pytest.mark.parametrize("mutant", [pytest.param(m, id=f"{m.package}: {m.name}", marks=[] if m.name in QUICK else pytest.mark.long) for m in everyone()])
 def test_a_planted_mistake_is_found(mutant):
-    """Within the command's default runs. MUTANTS.md has the seconds."""
-    found = catch(mutant, limit=int(PATIENCE))
+    """Within a minute, shrinking included."""
+    found = catch(mutant)
     assert found is not None, "it survives"
     assert found.result["minimal"] or found.result["reproduction"].endswith("(c)"), "only the run of a duty is not shortened"
     with limits_restored():
