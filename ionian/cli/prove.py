@@ -5,6 +5,7 @@ from __future__ import annotations
 import functools
 import os
 from collections import Counter
+from collections.abc import Callable
 from pathlib import Path
 
 import click
@@ -97,20 +98,28 @@ def prove(
     lemmas = tuple(present_name(name, [p.name for p in load().ir.properties]) for name in lemmas)
     workers = jobs or os.cpu_count() or 1
     limits = Limits(timeout, seed, None if max_memory is None else max_memory // workers)
-    found = Counter[bool]()
+    more_may_follow = bool(lemmas) and not actions  # those of the lemmas that the proof has used
     with live_line(console(stderr=True), "starting the solvers") as show:
-
-        def progress(outcome: Discharge, count: int) -> None:
-            found[outcome.discharged] += 1
-            more = "; more may follow" if lemmas and not actions else ""  # those of the lemmas that the proof has used
-            show(f"{found[True]} of {count} obligations proved" + (f", {found[False]} open" if found[False] else more))
-
+        progress = _counting(show, more_may_follow)
         proof = run_proof(load, selection=Selection(lemmas, actions), without=without, limits=limits, jobs=workers, progress=progress)
     write_json(json_file, proof.to_json())
     if graph_file is not None or smt_folder is not None:
         _write_files(proof, graph_file, smt_folder)
     print_proof(console(), proof, stats)
     return EXIT_STATUS[proof.verdict]
+
+
+def _counting(show: Callable[[str], None], more_may_follow: bool) -> Callable[[Discharge, int], None]:
+    """A function that counts each outcome, and shows the totals."""
+    found = Counter[bool]()
+    more = "; more may follow" if more_may_follow else ""
+
+    def progress(outcome: Discharge, count: int) -> None:
+        found[outcome.discharged] += 1
+        rest = f", {found[False]} open" if found[False] else more
+        show(f"{found[True]} of {count} obligations proved{rest}")
+
+    return progress
 
 
 def _explain(spec: str, lemma: str, limits: Limits, json_file: Path | None) -> int:
