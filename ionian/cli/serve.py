@@ -78,8 +78,8 @@ def serve(*, local: int | None, **options: Any) -> int:
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # it would log each failed TLS handshake
     try:
         from ionian.serve.ports.listening import StartError  # noqa: PLC0415  # an extra
-        from ionian.serve.start import flags, process  # noqa: PLC0415
-        from ionian.serve.start import local as several  # noqa: PLC0415
+        from ionian.serve.start import flags, process  # noqa: PLC0415  # an extra
+        from ionian.serve.start import local as several  # noqa: PLC0415  # an extra
     except ModuleNotFoundError as error:
         if str(error.name).partition(".")[0] not in _EXTRA:
             raise

@@ -15,10 +15,10 @@ def suggest_lemmas(
 ) -> int:
     """Search, print the result, and return the exit status."""
     # A plain proof does not wait for these.
-    from ionian.report.inference import print_inference  # noqa: PLC0415
-    from ionian.report.proof import print_suggestion  # noqa: PLC0415
-    from model_check.infer.inference import MAX_SECONDS, infer, is_searchable  # noqa: PLC0415
-    from model_check.prove.houdini import suggest  # noqa: PLC0415
+    from ionian.report.inference import print_inference  # noqa: PLC0415  # slow to load
+    from ionian.report.proof import print_suggestion  # noqa: PLC0415  # slow to load
+    from model_check.infer.inference import MAX_SECONDS, infer, is_searchable  # noqa: PLC0415  # slow to load
+    from model_check.prove.houdini import suggest  # noqa: PLC0415  # slow to load
 
     protocol = find_proof(spec)
     guesses = None if candidates is None else find_protocol(candidates)

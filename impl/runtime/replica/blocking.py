@@ -29,7 +29,7 @@ class BlockingReplica(Generic[M]):
         machine: M,
         *,
         folder: AnyPath,
-        id: int = 1,  # noqa: A002
+        id: int = 1,  # noqa: A002  # the public name of a node's id
         members: Mapping[int, str] | None = None,
         **options: Unpack[Options],
     ) -> None:

@@ -51,7 +51,7 @@ class Replica(Generic[M]):
         machine: M,
         *,
         folder: AnyPath,
-        id: int = 1,  # noqa: A002
+        id: int = 1,  # noqa: A002  # the public name of a node's id
         members: Mapping[int, str] | None = None,
         **options: Unpack[Options],
     ) -> None:

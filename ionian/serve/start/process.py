@@ -36,7 +36,7 @@ def _reworded(text: str) -> str:
 
 
 class _Formatter(logging.Formatter):
-    def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802
+    def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802  # logging's name
         record.message = _reworded(re.sub(r"^node \d+: ", "", record.message))
         return super().formatMessage(record)
 

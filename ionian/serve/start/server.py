@@ -78,7 +78,7 @@ class _Server:
             snapshot_bytes=config.snapshot_bytes,
             record=config.record,
             on_apply=self._notice,
-            on_leader_change=lambda leader: self._member.notice_leader(leader),  # noqa: PLW0108
+            on_leader_change=lambda leader: self._member.notice_leader(leader),  # noqa: PLW0108  # `_member` is made later
         )
 
     def _notice(self, store: Store) -> None:

@@ -233,7 +233,7 @@ class Requests(RuleBasedStateMachine):
 def compare(pair, examples):
     chosen = settings(max_examples=examples, stateful_step_count=40, suppress_health_check=list(HealthCheck), phases=["generate"], database=None)
     run_state_machine_as_test(lambda: Requests(pair), settings=chosen)
-    print(f"revision {pair.revision}: {dict(pair.seen)}")  # noqa: T201
+    print(f"revision {pair.revision}: {dict(pair.seen)}")  # noqa: T201  # shown with -s
     assert pair.seen["events"]
 
 

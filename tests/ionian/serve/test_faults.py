@@ -31,7 +31,7 @@ def check_watches(done):
 
 def check(plan, root, monkeypatch):
     done = run(plan, root, monkeypatch)
-    print(done.to_json())  # noqa: T201
+    print(done.to_json())  # noqa: T201  # shown with -s
     assert not done.findings
     assert (done.history.verdict, done.trace.verdict) == ("linearizable", "valid")
     assert set(done.outcome.faults) == set(plan.faults)
