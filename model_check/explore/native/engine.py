@@ -30,6 +30,7 @@ from spec.language.errors import short_path
 Words = npt.NDArray[np.int64]
 Prints = npt.NDArray[np.unsignedinteger[Any]]
 
+FIRST_SHARD = 1 << 14
 SMALL_TABLE = 1 << 22
 PROGRESS_SECONDS = 0.5
 FIRST_SLICE = 16
@@ -192,7 +193,7 @@ class Table:
 
     def __init__(self, shards: int, code: Any, wide: bool = False) -> None:
         self.code, self.wide = code, wide
-        self.shards, self.shard_size, self.count = shards, 1 << 14, 0
+        self.shards, self.shard_size, self.count = shards, FIRST_SHARD, 0
         self.places = Places(self.shard_size * shards, wide)
 
     @property
