@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import hashlib
 import html
 import importlib.resources
@@ -70,6 +71,7 @@ def serve(app: Starlette, listening: socket.socket) -> None:
     config = uvicorn.Config(
         app, log_level="warning", access_log=False, h11_max_incomplete_event_size=_LONGEST_REQUEST, http="h11", ws="none", timeout_graceful_shutdown=1
     )
+    gc.freeze()  # or a full collection visits all modules, and delays a step
     with suppress(KeyboardInterrupt):
         uvicorn.Server(config).run(sockets=[listening])
 

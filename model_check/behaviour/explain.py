@@ -12,7 +12,8 @@ import linecache
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from functools import cached_property
+from functools import cached_property, lru_cache
+from types import CodeType
 from typing import Any
 
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, ill_typed
@@ -65,11 +66,11 @@ class Focus:
 
     def can_evaluate(self, part: ast.expr) -> bool:
         """Whether a part has a value here. In `any(self.on[s] for s in Switch)`, `self.on[s]` has none."""
-        return not any(isinstance(n, ast.Name) and n.id in self._inner for n in ast.walk(part))
+        return not any(isinstance(n, ast.Name) and n.id in self._inner for n in parts_of(part))
 
     @cached_property
     def _inner(self) -> set[str]:
-        return {n.target.id for n in ast.walk(self.node) if isinstance(n, ast.comprehension) and isinstance(n.target, ast.Name)}
+        return {n.target.id for n in parts_of(self.node) if isinstance(n, ast.comprehension) and isinstance(n.target, ast.Name)}
 
 
 def explain(protocol: Protocol, name: str, state: State, after: State | None = None, *, arguments: tuple[Any, ...] = ()) -> Explanation:
@@ -141,7 +142,18 @@ def body_of(cls: type, name: str, arguments: list[Any]) -> Focus | None:
 def evaluate(node: ast.expr, names: dict[str, Any]) -> Any:
     """The value of a part of the source. `names` has the value of each name in it."""
     # Use one dictionary for globals and locals: generators within the expression see only globals.
-    return eval(compile(ast.Expression(node), "<property>", "eval"), names)
+    return eval(_compiled(node), names)
+
+
+@lru_cache(maxsize=1024)
+def _compiled(node: ast.expr) -> CodeType:
+    return compile(ast.Expression(node), "<property>", "eval")
+
+
+@lru_cache(maxsize=1024)
+def parts_of(node: ast.expr) -> tuple[ast.AST, ...]:
+    """An expression and all that is in it, the outermost first."""
+    return tuple(ast.walk(node))
 
 
 def narrow(focus: Focus, value: bool) -> Focus:

@@ -8,11 +8,11 @@ import functools
 import traceback
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
-from types import FrameType
+from types import TracebackType
 from typing import Any
 
 from model_check.behaviour.evaluation import BOUNDLESS, guarded, in_scope, outcome
-from model_check.behaviour.explain import Focus, body_of, evaluate, narrow, reads, shown_place, text_of
+from model_check.behaviour.explain import Focus, body_of, evaluate, narrow, parts_of, reads, shown_place, text_of
 from spec.language import Map, NotEnabled, Protocol, Seq, State, Step, Window, ir
 from spec.language.context import activate
 from spec.language.errors import EmptyChannel, LeavesScope
@@ -112,9 +112,10 @@ def nearest_refusal(protocol: Protocol, state: State, steps: Sequence[Step]) -> 
     """
 
     def line_in_action(step: Step) -> int:
-        return next(line for frame, line in traceback.walk_tb(_failure(protocol, state, step).__traceback__) if _in_spec(protocol, frame))
+        return next(_in_spec(protocol, _failure(protocol, state, step))).tb_lineno
 
-    return refusal(protocol, state, max(steps, key=line_in_action))
+    nearest = steps[0] if len(steps) == 1 else max(steps, key=line_in_action)
+    return refusal(protocol, state, nearest)
 
 
 def false_helpers(protocol: Protocol, after: State, step: Step) -> list[Refusal]:
@@ -147,8 +148,8 @@ def _conditions(protocol: type[Protocol], action: str) -> tuple[str, ...]:
 
 def _explained(protocol: Protocol, step: Step, error: NotEnabled) -> Refusal:
     """The refusal for an exception that the spec's own code has raised."""
-    stack = zip(traceback.walk_tb(error.__traceback__), traceback.extract_tb(error.__traceback__), strict=True)
-    frame, position = [(frame, position) for (frame, _), position in stack if _in_spec(protocol, frame)][-1]
+    *_, innermost = _in_spec(protocol, error)
+    frame, position = innermost.tb_frame, traceback.extract_tb(innermost, limit=1)[0]
     file = frame.f_code.co_filename
     names = {**frame.f_globals, **frame.f_locals}
     states = tuple(n for n, v in frame.f_locals.items() if isinstance(v, type(protocol)))
@@ -170,9 +171,22 @@ def _at(step: Step, focus: Focus, rule: str = "") -> Refusal:
     return Refusal(step, place, focus.failure, rule, focus.given, tuple(_values(focus).items()), focus)
 
 
-def _in_spec(protocol: Protocol, frame: FrameType) -> bool:
-    """Whether a frame runs the spec's own code."""
-    return any(frame.f_globals is read.source.names for read in reading_of(type(protocol)).definitions() if read.owner)
+@until_read_again
+@functools.cache
+def _modules(protocol: type[Protocol]) -> frozenset[int]:
+    """The identities of the globals of the spec's own code."""
+    definitions = reading_of(protocol).definitions()
+    return frozenset(id(read.source.names) for read in definitions if read.owner)
+
+
+def _in_spec(protocol: Protocol, error: NotEnabled) -> Iterator[TracebackType]:
+    """The calls of the spec's own code that have led to an exception, the outermost first."""
+    modules = _modules(type(protocol))  # type: ignore[arg-type]  # classes are hashable
+    call = error.__traceback__
+    while call is not None:
+        if id(call.tb_frame.f_globals) in modules:
+            yield call
+        call = call.tb_next
 
 
 @functools.lru_cache(maxsize=64)
@@ -209,15 +223,15 @@ def _row(read: ast.Subscript, focus: Focus) -> tuple[str, Any]:
 
 def _fields(focus: Focus) -> Iterator[ast.expr]:
     """The expressions that read a record's field, such as `m.term`."""
-    for node in ast.walk(focus.node):
+    for node in parts_of(focus.node):
         if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name) and dataclasses.is_dataclass(focus.names.get(node.value.id)):
             yield node
 
 
 def _names(focus: Focus) -> Iterator[ast.expr]:
     """The names of parameters, local values and bound variables."""
-    owners = {id(n.value) for n in ast.walk(focus.node) if isinstance(n, ast.Attribute)}
-    for node in ast.walk(focus.node):
+    owners = {id(n.value) for n in parts_of(focus.node) if isinstance(n, ast.Attribute)}
+    for node in parts_of(focus.node):
         if isinstance(node, ast.Name) and id(node) not in owners and node.id not in focus.states:
             value = focus.names.get(node.id)
             if not callable(value) and node.id in focus.names:

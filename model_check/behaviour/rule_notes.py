@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import is_dataclass
 
-from model_check.behaviour.explain import Focus, condition_of, evaluate
+from model_check.behaviour.explain import Focus, condition_of, evaluate, parts_of
 from model_check.behaviour.refusal import Refusal, false_helpers, refusal
 from model_check.behaviour.trace import Trace
 from spec.language import Map, Protocol, State, Step
@@ -71,11 +71,11 @@ def false_values(step: Step, reason: Refusal) -> tuple[str, list[tuple[str, str]
 
 def _compared(focus: Focus) -> Iterator[tuple[str, str]]:
     """Both sides of each comparison in a condition, with their values. Nothing if the condition is about all or some elements of a set."""
-    if any(isinstance(node, ast.comprehension) for node in ast.walk(focus.node)):
+    if any(isinstance(node, ast.comprehension) for node in parts_of(focus.node)):
         return
-    compared = (side for node in ast.walk(focus.node) if isinstance(node, ast.Compare) for side in (node.left, *node.comparators))
+    compared = (side for node in parts_of(focus.node) if isinstance(node, ast.Compare) for side in (node.left, *node.comparators))
     # Leave out constants, such as `Role.LEADER` and `Set()`: they name only classes.
-    sides = {ast.unparse(s): s for s in compared if any(isinstance(n, ast.Name) and not callable(focus.names.get(n.id)) for n in ast.walk(s))}
+    sides = {ast.unparse(s): s for s in compared if any(isinstance(n, ast.Name) and not callable(focus.names.get(n.id)) for n in parts_of(s))}
     yield from ((text, show(evaluate(side, focus.names))) for text, side in sides.items())
 
 

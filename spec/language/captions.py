@@ -10,6 +10,7 @@ import ast
 import builtins
 import functools
 from collections.abc import Mapping
+from types import CodeType
 from typing import Any
 
 from spec.language.errors import did_you_mean
@@ -52,12 +53,17 @@ def _parse(text: str) -> ast.JoinedStr:
     return parsed
 
 
+@functools.lru_cache(maxsize=1024)
+def _compiled(part: ast.expr) -> CodeType:
+    return compile(ast.Expression(part), "<caption>", "eval")
+
+
 def write_caption(text: str, names: Mapping[str, Any]) -> str:
     """A caption with its parts filled in, each as a reader of the protocol would write it."""
     found = []
     for part in _parse(text).values:
         if isinstance(part, ast.FormattedValue):
-            value = eval(compile(ast.Expression(part.value), "<caption>", "eval"), dict(names))
+            value = eval(_compiled(part.value), dict(names))
             found.append(value if isinstance(value, str) else show(value))
         else:
             found.append(ast.literal_eval(part))
