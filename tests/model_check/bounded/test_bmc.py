@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 from pathlib import Path
 
@@ -15,15 +16,19 @@ from model_check.bounded import expressions as finite_expressions
 from model_check.bounded.bmc import BmcResult, bmc
 from model_check.bounded.circuit import TRUE
 from model_check.bounded.values import Domains, Truth
-from model_check.explore.rule_removal import EXPERIMENTS, Experiment
+from model_check.explore.rule_removal import EXPERIMENTS, Experiment, run_experiment
 from spec.consensus import Consensus
 from spec.language import IonianError, Protocol, Scope, SpecError
 from spec.paxos import Paxos
 from spec.raft import Raft
 from tests.model_check.broken_rules import PAXOS, RAFT
 
-SHALLOW, DEEP = 9, 16
-"""Steps to violations that are found in seconds, and in minutes."""
+SHALLOW, DEEP, DEEPEST = 9, 13, 16
+"""Steps to violations that are found in seconds, in minutes, and in many hours."""
+PATIENT = pytest.mark.skipif(
+    "IONIAN_FOR_HOURS" not in os.environ,
+    reason="each step more than triples the solver's time; set IONIAN_FOR_HOURS=1 to wait for it",
+)
 
 
 def within(low: int, high: int) -> list[Experiment]:
@@ -62,11 +67,27 @@ def test_the_shallow_rules_of_raft(experiment: Experiment) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("experiment", within(SHALLOW, DEEP), ids=lambda e: e.rule)
+@pytest.mark.parametrize(
+    "experiment",
+    [*within(SHALLOW, DEEP), *(pytest.param(e, marks=PATIENT) for e in within(DEEP, DEEPEST))],
+    ids=lambda e: e.rule,
+)
 def test_deeper_rules_of_raft(experiment: Experiment) -> None:
     wanted, length = RAFT[experiment.rule]
-    found = broken(Raft, experiment, DEEP)
+    found = broken(Raft, experiment, DEEPEST)
     assert (found.verdict, found.property, found.depth) == ("violated", wanted, length)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("experiment", within(DEEP, DEEPEST), ids=lambda e: e.rule)
+def test_the_solver_finds_the_second_half_of_the_deepest_runs(experiment: Experiment) -> None:
+    """The explorer's run is a shortest one, so no shorter way leads from its middle."""
+    wanted, length = RAFT[experiment.rule]
+    run = run_experiment(Raft, experiment).result.trace
+    assert run is not None
+    protocol = Raft(run.origin.scope, without=(experiment.rule,))
+    found = bmc(protocol, length, start=run.until(length // 2))
+    assert (found.verdict, found.property, found.depth) == ("violated", wanted, length // 2)
 
 
 @pytest.mark.slow
