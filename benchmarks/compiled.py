@@ -16,8 +16,8 @@ from benchmarks.page import ROOT, BenchmarkError, call
 def missing() -> str:
     """Why the core cannot be built here; empty if it can."""
     lacking = [] if util.find_spec("mypyc") else ["mypyc (pip install mypy)"]
-    lacking += [] if util.find_spec("setuptools") else ["setuptools"]
-    lacking += [] if shutil.which("gcc") or shutil.which("cc") else ["a C compiler"]
+    lacking += [] if util.find_spec("setuptools") else ["setuptools (pip install setuptools)"]
+    lacking += [] if shutil.which("gcc") or shutil.which("cc") else ["C compiler (apt-get install gcc)"]
     return f"the compiled core: no {' and no '.join(lacking)}" if lacking else ""
 
 

@@ -46,8 +46,8 @@ PAGE = """\
 
 `python -m benchmarks.guidance`. {machine}
 
-A hunt has {seconds:g} s to find a planted mistake, with {nodes} nodes. {answer}
-So few hunts cannot show a small difference. `ionian refine impl` uses all three ways, but for Single-Decree Paxos only plain chance, which does best there.
+A search has {seconds:g} s to find a planted mistake, with {nodes} nodes. {answer}
+So few searches cannot show a small difference. `ionian refine impl` uses all three ways, but for Single-Decree Paxos only plain chance, which does best there.
 """
 
 
@@ -96,8 +96,8 @@ def measure(quick: bool) -> tuple[str, bool]:
     ]
     plain, actions, guided = (sum(one[1] for one in cell) for cell in results["all"])
     print(table((f"abstract states in {2 * seconds:g} s", *WAYS), states), table(("mistake", *WAYS), rows), sep="\n\n", end="\n\n")
-    wins = f"plain chance wins {plain}, larger random actions win {actions}, and actions that the spec guides win {guided}"
-    page = PAGE.format(answer=f"Of {hunts * len(MISTAKES)} hunts, {wins}.", nodes=NODES, seconds=seconds, machine=conditions())
+    wins = f"plain chance succeeds in {plain}, larger random actions in {actions}, and actions that the spec guides in {guided}"
+    page = PAGE.format(answer=f"Of {hunts * len(MISTAKES)} searches, {wins}.", nodes=NODES, seconds=seconds, machine=conditions())
     return page, any(failed for found in correct.values() for _, failed, _ in found)
 
 

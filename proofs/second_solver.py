@@ -92,16 +92,14 @@ def table(found: dict[str, list[Opinion]], options: str = "") -> str:
         "",
         f"`python -m proofs.second_solver{options}` gives each query to cvc5 {cvc5.__version__}, with the ledger's lemmas, "
         f"for {SECONDS:g} s in each of {len(STRATEGIES)} strategies and two orders.",
-        "Where it does not decide, the proof rests on Z3 alone. Times are processor seconds.",
+        "Where it does not decide, the proof rests on Z3 alone.",
         "",
-        "| proof | queries | confirmed | contradicted | not decided | longest confirmed | all |",
-        "|---|---|---|---|---|---|---|",
+        "| proof | queries | confirmed | contradicted | not decided |",
+        "|---|---|---|---|---|",
     ]
     for name, all_ in found.items():
         count = {a: sum(o.answer == a for o in all_) for a in ("unsat", "sat", "unknown")}
-        longest = max((o.seconds for o in all_ if o.answer == "unsat"), default=0.0)
-        total = sum(o.seconds for o in all_)
-        lines.append(f"| {name} | {len(all_)} | {count['unsat']} | {count['sat']} | {count['unknown']} | {longest:.1f} s | {total:.0f} s |")
+        lines.append(f"| {name} | {len(all_)} | {count['unsat']} | {count['sat']} | {count['unknown']} |")
     open_ = [(name, o) for name, all_ in found.items() for o in all_ if o.answer != "unsat"]
     if open_:
         lines += ["", "| proof | action | lemma | path | answer |", "|---|---|---|---|---|"]

@@ -18,6 +18,7 @@ from pathlib import Path
 from benchmarks.mutation import trial
 from benchmarks.page import PERFORMANCE, ROOT, BenchmarkError, table, with_section
 from conformance.campaign import SEEDS
+from model_check.behaviour.wording import counted
 
 RESULTS = Path(__file__).with_name("results.json")
 SURVIVORS = Path(__file__).with_name("survivors.toml")
@@ -26,7 +27,7 @@ _FIRST_SEEDS = 1
 
 SECTION = """## Mutants
 
-`python -m benchmarks.mutation` takes a seeded sample of the changes that mutmut makes in `impl/raft`.
+`python -m benchmarks.mutation --again` tries a seeded sample of the changes that mutmut makes in `impl/raft`.
 Of {run} mutants, {harmful} count as changing safety or progress: all but
 [the survivors that are model-labelled as harmless](../benchmarks/mutation/survivors.toml).
 `ionian refine impl raft` finds {found} of them ({share:.1%}); at first try it found {first} ({first_share:.1%}).
@@ -88,7 +89,7 @@ def section(results: dict[str, Result], classes: dict[str, str]) -> str:
 
 def _row(result: Result, kind: str) -> str:
     if result.outcome == trial.SURVIVES:
-        return f"survives {result.seeds} of {SEEDS} seeds: {kind}"
+        return f"survives {counted(result.seeds, 'seed')}: {kind}"
     if result.outcome == trial.NO_VERDICT:
         return f"no verdict: {result.by}"
     judged = result.by in ("RefinementViolation", "BrokenDuty", "Stuck")
@@ -137,13 +138,16 @@ def main() -> int:
     parser.add_argument("--size", type=int, default=200, help="the number of mutants")
     parser.add_argument("--seed", type=int, default=0, help="of the sample")
     parser.add_argument("--seeds", type=int, default=SEEDS, help="at most so many for a mutant")
-    parser.add_argument("--again", action="store_true", help="forget the stored results")
+    parser.add_argument("--again", action="store_true", help="repeat the stored trials")
     parser.add_argument("--retry", nargs="+", default=[], metavar="NAME", help="after a mend")
     parser.add_argument("--write", action="store_true", help="replace the section of the page")
     asked = parser.parse_args()
     if find_spec("mutmut") is None:
         parser.error('mutmut is missing; run pip install -e ".[mutation]"')
-    results = {} if asked.again else read_results()
+    results = read_results()
+    if asked.again:
+        for result in results.values():
+            result.outcome, result.seeds, result.by = trial.SURVIVES, 0, ""
     for name in asked.retry:
         if name not in results:
             parser.error(f"--retry {name}: {RESULTS.name} has no such mutant")

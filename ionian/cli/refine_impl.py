@@ -71,7 +71,7 @@ def refine_impl(
     fails is shortened and shown.
 
     \b
-    ionian refine impl raft                          two or three minutes
+    ionian refine impl raft                          takes a few minutes
     ionian refine impl raft --seeds 1000 --nodes 5   more runs, all with 5 nodes
 
     Exit status: 0 conforms, 1 diverges, 2 usage error, 3 interrupted, or a run got no verdict.

@@ -52,6 +52,14 @@ def test_the_correct_refactor_passes(ionian):
     assert_shown(re.sub(r"[\d,]*\d", "N", shown), re.sub(r"[\d,]*\d", "N", printed))
 
 
+@pytest.mark.long
+def test_the_correct_refactor_passes_all_runs(ionian):
+    arguments, shown = CONFORMS
+    status, printed = ionian(CORRECT, arguments)
+    assert status == 0
+    assert_shown(shown, printed)
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("example", [DIVERGES, FULL], ids=["short", "full"])
 def test_the_wrong_refactor_is_shown_as_printed(ionian, example):

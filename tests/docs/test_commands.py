@@ -40,7 +40,11 @@ def shown():
             text = page.read_text(encoding="utf-8")
             yield from re.findall(r"`(ionian \w+ [^`\n]+)`", text)
             # In help, a remark follows three spaces.
-            yield from re.findall(r"^ *(ionian \w+ .+?)(?:   .*)?$", text, flags=re.MULTILINE)
+            yield from re.findall(r"^ *(?:Example: )?(ionian \w+ .+?)(?:   .*)?$", text, flags=re.MULTILINE)
+    yield "ionian prove spec/paxos.py --suggest"  # a tutorial names it in passing
+    (others,) = re.findall(r"Try also .*?\.", (DOCS / "specs.md").read_text(encoding="utf-8"))
+    for rule in re.findall(r"`([a-z-]+)`", others):
+        yield f"ionian break deployed-raft --rule {rule}"
 
 
 COMMANDS = sorted({c for c in shown() if not PLACEHOLDER.search(c)} - ELSEWHERE - NAMES_ONLY)

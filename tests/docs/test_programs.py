@@ -6,6 +6,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
@@ -14,17 +15,18 @@ from tests.docs.pages import DOCS
 from tests.docs.test_index import FOLDERS, PAGES, ROOT
 from tests.model_check.tlc import JAR
 
-TEXT = "".join(page.read_text(encoding="utf-8") for page in PAGES if ROOT / "tests" not in page.parents)
+TEXT = "".join(page.read_text(encoding="utf-8") for page in PAGES)
 PROGRAMS = set(re.findall(r"`python (-m [^`]+|tests/[^`]+)`", TEXT))
 SELECTIONS = sorted(set(re.findall(r"`(?:\w+=\S+ )?pytest ([^`]+)`", TEXT)))
 
 QUICK = ["", ".guidance", ".implementation", ".inference", ".proofs", ".throughput"]
 SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
-    "-m benchmarks.mutation": "-m benchmarks.mutation --again --size 1 --seeds 1",
+    "-m benchmarks.mutation --again": "-m benchmarks.mutation --again --size 1 --seeds 1",
     "-m proofs.ledger FILE": "-m proofs.ledger examples/protocols/fenced_lock_proof.py",
     "-m proofs.ledger raft": "-m proofs.ledger paxos",
     "-m proofs.ledger deployed-raft": "-m proofs.ledger voting",
+    "-m tests.conformance.mutants --write": "-m tests.conformance.mutants --write 'one vote too few'",
     "-m tests.model_check.tlc": "-m tests.model_check.tlc consensus 3",
     "-m tests.model_check.traces.random_traces 10000": "-m tests.model_check.traces.random_traces 30",
     "tests/model_check/all_engines/compare_engines.py 0 10000 --log specs.ndjson": (
@@ -57,7 +59,7 @@ def checkout(tmp_path):
 @pytest.mark.long
 @pytest.mark.parametrize("program", sorted(PROGRAMS - ELSEWHERE))
 def test_a_program_works(program, checkout):
-    if program.endswith(".mutation"):
+    if ".mutation" in program:
         pytest.importorskip("mutmut", reason="needs pip install -e '.[mutation]'")
     if program.endswith(".tlc") and JAR not in os.environ:
         pytest.skip(NO_TLC)
@@ -72,6 +74,25 @@ def test_a_program_works(program, checkout):
 def test_a_choice_of_tests_finds_some(selection):
     command = [sys.executable, "-m", "pytest", "--collect-only", "-q", *shlex.split(selection)]
     assert "::test_" in subprocess.check_output(command, cwd=ROOT, text=True)
+
+
+@pytest.mark.long
+def test_the_hook_refuses_a_commit_that_ruff_refuses(tmp_path):
+    """Only this hook: `.ci/run` has the other two, and they need the whole checkout."""
+    pytest.importorskip("pre_commit", reason="needs pip install pre-commit")
+    assert "`pip install pre-commit && pre-commit install`" in TEXT
+    shutil.copy(ROOT / ".pre-commit-config.yaml", tmp_path)
+    (tmp_path / "wrong.py").write_text("print(nothing)\n")
+    settings = {
+        "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}",
+        "HOME": str(tmp_path),
+        "SKIP": "mypy,imports",
+    }
+    commit = "git -c user.name=test -c user.email=test@localhost commit -m test"
+    script = f"git init -q && pre-commit install && git add wrong.py .pre-commit-config.yaml && {commit}"
+    done = subprocess.run(script, shell=True, cwd=tmp_path, env=settings, capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    assert "Undefined name `nothing`" in done.stderr
 
 
 @pytest.mark.long

@@ -68,8 +68,9 @@ def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path):
     follow_the_terminals(tmp_path / "demo/.venv/bin/python", tmp_path / "demo", environment)
 
 
-def test_the_counter_of_the_readme(tmp_path):
+def count_on_after_a_kill(tmp_path, option=""):
     (program,) = re.findall(r"```python\n(import asyncio.*?)```", (ROOT / "README.md").read_text(encoding="utf-8"), flags=re.DOTALL)
+    program = program.replace("id=n, ", f"id=n, {option}")
     options = {"cwd": tmp_path, "env": os.environ | {"PYTHONPATH": str(ROOT)}, "stdout": subprocess.PIPE}
     with ExitStack() as stack:
         program = re.sub(r"127.0.0.1:\d+", lambda _: reserve_address(stack), program)
@@ -79,6 +80,20 @@ def test_the_counter_of_the_readme(tmp_path):
         seen = max(int(node.stdout.readline()) for node in nodes)
         nodes[0].kill()
         assert any(int(line) > seen + 3 for line in nodes[1].stdout)
+
+
+def test_the_counter_of_the_readme(tmp_path):
+    count_on_after_a_kill(tmp_path)
+
+
+@pytest.mark.slow
+def test_a_recorded_cluster_is_checked_as_the_page_says(tmp_path):
+    count_on_after_a_kill(tmp_path, 'record="traces", ')
+    (shown,) = (block for block in blocks("sh") if block.startswith("ionian trace merge"))
+    command = shown.replace("ionian ", f"{sys.executable} -m ionian ")
+    environment = os.environ | {"PYTHONPATH": str(ROOT)}
+    printed = subprocess.check_output(command, shell=True, cwd=tmp_path, env=environment, text=True)
+    assert re.search("^VALID", printed, flags=re.MULTILINE)
 
 
 def test_the_programs(tmp_path, monkeypatch):

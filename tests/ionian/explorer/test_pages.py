@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import random
+import re
 import statistics
 import urllib.error
 import urllib.request
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 import psutil
@@ -33,6 +35,17 @@ def test_only_its_own_name_is_answered(raft: str) -> None:
     assert fetched(url, Origin=f"http://{own}")[0] == 200
     for headers in ({"Host": "evil.example"}, {"Host": "10.0.0.1"}, {"Host": "["}, {"Origin": "http://evil.example"}, {"Origin": "null"}):
         assert fetched(url, **headers) == (403, "This server answers only pages of its own address.\n")
+
+
+@pytest.mark.slow
+def test_the_manuals_commands_serve_a_page(explore) -> None:
+    manual = Path("docs/explore-in-the-browser.md").read_text(encoding="utf-8")
+    commands = re.findall(r"^\.venv/bin/ionian (.*)$", manual, flags=re.MULTILINE)
+    assert len(commands) == 3
+    for command in commands:
+        status, text = fetched(explore(*command.split()))
+        assert status == 200
+        assert ("stale-commit" in text) == ("--open" in command)
 
 
 def test_a_wrong_address_says_what_is_wrong(raft: str) -> None:

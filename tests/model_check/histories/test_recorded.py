@@ -10,7 +10,8 @@ from model_check.histories import MODELS, check_history, read_history
 
 FOLDERS = [parent / "shared" / "data" / "histories" for parent in Path(__file__).parents]
 DATA = next((folder for folder in FOLDERS if folder.is_dir()), None)
-pytestmark = pytest.mark.skipif(DATA is None, reason="needs the recorded histories that this file names, in ../shared/data/histories")
+HOW = "copy the test data of the checker porcupine into ../shared/data/histories: jepsen-etcd/etcd_*.log and kv/*.txt"
+pytestmark = pytest.mark.skipif(DATA is None, reason=HOW)
 
 ETCD = {
     "linearizable": ("002", "005", "007", "018", "025", "031"),
@@ -21,7 +22,7 @@ KEY_VALUE = {"linearizable": ("c01-ok", "c10-ok"), "not_linearizable": ("c01-bad
 
 def judge(path: Path, format_name: str, model: str) -> tuple[str, float]:
     if not path.exists():
-        pytest.skip(f"needs the recorded history {path}")
+        pytest.skip(f"{path.name} is missing; {HOW}")
     result = check_history(read_history(path, format_name, MODELS[model]), MODELS[model], timeout=20)
     return result.verdict, result.seconds
 

@@ -63,7 +63,7 @@ def test_a_planted_mistake_is_refused_at_the_line_that_shows_it(path: Path) -> N
     assert result.invalid_line.line == int(re.search(r"line(\d+)", path.name)[1])
 
 
-@pytest.mark.skipif(not EXAMPLE.exists(), reason="needs the example trace of etcd-io/raft, as ../shared/data/etcd-raft-example.ndjson.gz")
+@pytest.mark.skipif(not EXAMPLE.exists(), reason="gzip tla/example.ndjson of etcd-io/raft to ../shared/data/etcd-raft-example.ndjson.gz")
 def test_the_librarys_own_example_is_explained_in_time() -> None:
     result = check_trace(EXAMPLE, "etcd")
     assert (result.verdict, result.events) == ("valid", 4888)
