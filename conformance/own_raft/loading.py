@@ -40,7 +40,7 @@ def _load_file(path: Path) -> ModuleType:
     name = f"own_{path.stem}"
     found = importlib.util.spec_from_file_location(name, path)
     if not path.is_file() or found is None or found.loader is None:
-        raise IonianError(f"there is no file {path}")
+        raise IonianError(f"there is no file {path}; check the path")
     _search(path.parent)
     module = importlib.util.module_from_spec(found)
     sys.modules[name] = module

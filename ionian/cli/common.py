@@ -70,6 +70,7 @@ class SpecCommand(click.Command):
         ctx.meta["words"] = list(args)
         reference = self._reference(ctx, args)
         of_scope = [] if reference is None else scope_options(find_protocol(reference))
+        ctx.meta["spec_named"] = [] if reference is None else [reference]
         ctx.meta["scope_options"] = without_clashes(of_scope, super().get_params(ctx), args)
         try:
             return super().parse_args(ctx, args)

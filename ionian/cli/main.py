@@ -6,6 +6,7 @@ import ast
 import errno
 import importlib
 import os
+import shlex
 import shutil
 import sys
 import textwrap
@@ -111,8 +112,8 @@ def ionian() -> None:
 
 def run(arguments: Sequence[str] | None = None) -> int:
     """Run one command line. Returns its exit status."""
+    words = sys.argv[1:] if arguments is None else list(arguments)
     try:
-        words = sys.argv[1:] if arguments is None else list(arguments)
         status = ionian.main(args=words, prog_name="ionian", standalone_mode=False)
         if status != USAGE_ERROR and (sources := elsewhere(words)):
             click.echo(f"{'checked against' if words[0] == 'trace' else 'checked'}: {sources}", err=True)
@@ -121,8 +122,7 @@ def run(arguments: Sequence[str] | None = None) -> int:
         click.echo(error.format_message(), err=True)
         return USAGE_ERROR
     except click.ClickException as error:
-        command = error.ctx.command_path if isinstance(error, click.UsageError) and error.ctx else ""
-        return _error(error.format_message().replace("\n\t", " ") + (f" (see `{command} --help`)" if command else ""))
+        return _error(_with_advice(error, words))
     except InternalError as error:
         return report_internal_error(error)
     except IonianError as error:
@@ -153,6 +153,21 @@ def run(arguments: Sequence[str] | None = None) -> int:
         if not frame.f_globals.get("__name__", "").startswith("impl."):
             return report_internal_error(error)
         return _error(f"{short_path(frame.f_code.co_filename)}:{line}: {type(error).__name__}: {error}")
+
+
+def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
+    """What is wrong with a command line, and the help that describes the right one."""
+    message = error.format_message().replace("\n\t", " ")
+    if not isinstance(error, click.UsageError):
+        return message
+    if message.startswith("Got unexpected extra argument"):
+        message += "; a value follows its option, in quotes if it has spaces"
+    if error.ctx is None:
+        command = ["ionian", *(word for word in words[:1] if not word.startswith("-"))]
+    else:
+        # Only the help for a spec lists the options of its scope.
+        command = [error.ctx.command_path, *map(shlex.quote, error.ctx.meta.get("spec_named", ()))]
+    return f"{message} (see `{' '.join(command)} --help`)"
 
 
 def _error(message: str) -> int:
