@@ -33,7 +33,7 @@ def find_implementation(name: str) -> Runs:
 
 
 SEEDS = 28
-"""The default. With so many, a correct implementation takes two or three minutes."""
+"""The default. With so many, a correct implementation takes a few minutes."""
 SIZES = range(1, 10)
 """The numbers of nodes that a cluster can have."""
 MIX = (3, 5, 3, 1, 4, 3, 2, 5, 3, 7)

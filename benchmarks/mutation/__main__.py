@@ -103,7 +103,9 @@ def _save(results: dict[str, Result]) -> None:
     unfinished.replace(RESULTS)
 
 
-def measure(results: dict[str, Result], size: int, seed: int, most_seeds: int) -> dict[str, Result]:
+def measure(
+    results: dict[str, Result], size: int, seed: int, most_seeds: int, again: bool = False
+) -> dict[str, Result]:
     """Make the trials that are missing, and save each at once. Returns the sample's results."""
     from benchmarks.mutation.sample import shuffled  # noqa: PLC0415  # needs the extra
 
@@ -117,9 +119,13 @@ def measure(results: dict[str, Result], size: int, seed: int, most_seeds: int) -
     for mutant in mutants[:size]:
         place = f"{mutant.file.stem}.{mutant.function}"
         sample[mutant.name] = results.get(mutant.name) or Result(place, mutant.change())
-    for seeds in (_FIRST_SEEDS, most_seeds):
+    stored = results if sample.keys() <= results.keys() else sample
+    survived = {name for name, r in sample.items() if r.outcome == trial.SURVIVES and r.seeds}
+    for seeds, anew in ((_FIRST_SEEDS, again), (most_seeds, False)):
         for mutant in mutants[:size]:
             result = sample[mutant.name]
+            if anew:
+                result.outcome, result.seeds = trial.SURVIVES, 0
             harmless = read_classes().get(mutant.name, "not labelled") not in HARMFUL
             if result.outcome != trial.SURVIVES or result.seeds >= seeds:
                 continue
@@ -127,8 +133,10 @@ def measure(results: dict[str, Result], size: int, seed: int, most_seeds: int) -
                 continue
             tried = trial.run(mutant.file.name, mutant.source(), range(result.seeds, seeds))
             result.outcome, result.seeds, result.by = tried
+            if again and mutant.name in survived and result.outcome == trial.DIVERGES:
+                result.missed_at_first = True
             print(mutant.name, result.place, result.outcome, result.by, flush=True)
-            _save(sample)
+            _save(stored)
     return sample
 
 
@@ -145,15 +153,13 @@ def main() -> int:
     if find_spec("mutmut") is None:
         parser.error('mutmut is missing; run pip install -e ".[mutation]"')
     results = read_results()
-    if asked.again:
-        for result in results.values():
-            result.outcome, result.seeds, result.by = trial.SURVIVES, 0, ""
     for name in asked.retry:
         if name not in results:
             parser.error(f"--retry {name}: {RESULTS.name} has no such mutant")
         results[name] = Result(results[name].place, results[name].change, missed_at_first=True)
     try:
-        text = section(measure(results, asked.size, asked.seed, asked.seeds), read_classes())
+        sample = measure(results, asked.size, asked.seed, asked.seeds, asked.again)
+        text = section(sample, read_classes())
     except BenchmarkError as error:
         parser.error(str(error))
     if asked.write:

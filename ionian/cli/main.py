@@ -160,10 +160,11 @@ def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
     message = error.format_message().replace("\n\t", " ")
     if not isinstance(error, click.UsageError):
         return message
-    if message.startswith("Got unexpected extra argument"):
+    if message.startswith("Got unexpected extra argument") and any(w.startswith("-") for w in words):
         message += "; a value follows its option, in quotes if it has spaces"
     if error.ctx is None:
-        command = ["ionian", *(word for word in words[:1] if not word.startswith("-"))]
+        has_two_words = " ".join(words[:2]).startswith(("trace ", "export ", "refine impl"))
+        command = ["ionian", *(w for w in words[: 1 + has_two_words] if not w.startswith("-"))]
     else:
         # Only the help for a spec lists the options of its scope.
         command = [error.ctx.command_path, *map(shlex.quote, error.ctx.meta.get("spec_named", ()))]

@@ -67,6 +67,8 @@ def test_a_program_works(program, checkout):
     settings = os.environ | {"PYTHONPATH": str(checkout)}
     done = subprocess.run(command, cwd=checkout, env=settings, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
+    results = "benchmarks/mutation/results.json"
+    assert (checkout / results).read_text() == (ROOT / results).read_text(), "a small run loses nothing"
 
 
 @pytest.mark.long

@@ -87,7 +87,7 @@ def test_the_solver_finds_the_second_half_of_the_deepest_runs(experiment: Experi
     assert run is not None
     protocol = Raft(run.origin.scope, without=(experiment.rule,))
     found = bmc(protocol, length, start=run.until(length // 2))
-    assert (found.verdict, found.property, found.depth) == ("violated", wanted, length // 2)
+    assert (found.verdict, found.property, found.depth) == ("violated", wanted, length - length // 2)
 
 
 @pytest.mark.slow
