@@ -166,10 +166,17 @@ class PaxosChecker(RefinementChecker):
         promised = self.run.peek("max_bal", a)
         for variable, m in sent:
             vote = m.highest_vote if variable == "promises" else None
-            if vote is not None and (promised is None or promised <= vote.ballot):
-                keys = (a, *_slot(m))
+            if vote is None:
+                continue
+            keys = (a, *_slot(m))
+            if promised is None or promised <= vote.ballot:
                 if vote != self.run.peek("max_vote", *keys):
                     yield from self._steps_to(a, {("max_vote", keys): vote})
+                continue
+            # The promise is late, and the reply to the vote may be later still.
+            accept = self.accept(vote.ballot, *_slot(m), vote.value)
+            if a not in self.voters.get(accept, ()) and accept in self.run.peek("accepts"):
+                yield vote.ballot, VOTE, accept
 
     def _take(self, event: events.Event, a: Acceptor, step: Step) -> None:
         """Take a step if the spec allows it."""

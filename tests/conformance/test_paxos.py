@@ -14,7 +14,7 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).parent))
 from cluster_machines import MultiPaxosMachine, PaxosMachine
-from paxos_changes import CORRECT_MULTI_PAXOS, CORRECT_PAXOS, WRONG_MULTI_PAXOS, WRONG_PAXOS, proposals_made_at_the_event
+from paxos_changes import CORRECT_MULTI_PAXOS, CORRECT_PAXOS, WRONG_MULTI_PAXOS, WRONG_PAXOS, newest_reply_first, proposals_made_at_the_event
 
 from conformance import multi_paxos, paxos
 from conformance.explaining.reason import reason_of
@@ -115,6 +115,12 @@ def test_a_correct_change_passes_many_runs(runs, change, monkeypatch):
     for seed in range(60):
         outcome = runs.run(seed, 3 + seed % 3)
         assert outcome.failure is None, outcome.failure and outcome.failure.error
+
+
+def test_a_late_promise_may_report_a_vote_whose_reply_is_later_still(monkeypatch):
+    """One write holds a vote, a promise and a second vote. The replies leave in reverse order."""
+    newest_reply_first(monkeypatch)
+    assert PAXOS_RUNS.run(46, 4).failure is None
 
 
 @changes(WRONG_PAXOS, WRONG_MULTI_PAXOS)
