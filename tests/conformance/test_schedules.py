@@ -46,6 +46,6 @@ def test_a_guided_run_finds_a_mistake_and_can_be_repeated():
 def test_the_table_can_be_made_again(capsys):
     page, failed = guidance.measure(quick=True)
     assert not failed
-    assert f"Of {len(guidance.MISTAKES)} hunts, " in page
+    assert f"Of {len(guidance.MISTAKES)} searches, " in page
     printed = capsys.readouterr().out
     assert all(mistake in printed for _, mistake in guidance.MISTAKES)

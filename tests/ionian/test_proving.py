@@ -172,7 +172,8 @@ def test_a_construct_without_an_unbounded_form_is_named_with_its_place():
 def test_the_defaults_are_the_commands_and_the_page_names_what_exists():
     parameters = inspect.signature(prove).parameters
     assert Limits(parameters["timeout"].default, parameters["seed"].default) == Limits()
-    assert f"`prove({', '.join(parameters)})`" in API
+    first, *by_name = parameters
+    assert f"`prove({first}, *, {', '.join(by_name)})`" in API
     fields = {name.removesuffix("()") for names, _ in table(API, "field of `ProofResult`") for name in names}
     assert fields <= set(dir(prove(Lock)))
 
