@@ -14,11 +14,11 @@ from ionian.report.lanes import readable
 from model_check.behaviour.evaluation import guarded, outcome
 from model_check.behaviour.explain import Focus, evaluate
 from model_check.behaviour.lanes import Lanes
-from model_check.behaviour.refusal import Refusal, false_helpers, nearest_refusal, refusal
+from model_check.behaviour.refusal import Refusal, false_helpers, nearest_of, refusal
 from model_check.behaviour.rule_notes import false_values
 from model_check.behaviour.wording import abridged
 from model_check.traces.reasons import rule_of
-from spec.language import Map, Protocol, Seq, State, Step, Window, ir
+from spec.language import Map, NotEnabled, Protocol, Seq, State, Step, Window, ir
 from spec.language.errors import ForbiddenByRule
 from spec.language.source import comment_above
 from spec.language.types import EnumType, RecordType, SetType
@@ -70,7 +70,7 @@ def steps_from(
     shown: dict[str, list[State]] = defaultdict(list)
     with_rules = type(protocol)(protocol.scope, quorums=protocol.quorum_systems) if protocol.without else None
     for number, act in enumerate(protocol.ir.actions):
-        refused: dict[int | None, list[Step]] = defaultdict(list)
+        refused: dict[int | None, dict[Step, NotEnabled]] = defaultdict(dict)
         enabled, by_rule = set(), {}
         with guarded(protocol, f"a parameter of `{act.name}`", state):
             steps = choices(protocol, act, state)
@@ -80,7 +80,7 @@ def steps_from(
             if isinstance(after, ForbiddenByRule):
                 by_rule[lane] = step
             if not isinstance(after, State):
-                refused[lane].append(step)
+                refused[lane][step] = after
                 continue
             # Without a caption in the spec, the effects say what changes.
             caption = readable(lanes.caption(step, state, after)) if act.caption else str(step)
@@ -98,7 +98,7 @@ def steps_from(
                 texts = abridged([text for _, text in effects], _SHOWN_EFFECTS)
                 possible.append(Possible((number, choice), step, caption, lane, _receives(act), effects[0][0] >= _SENDS, tuple(texts), rule))
         for lane in refused.keys() - enabled:
-            impossible.append(_explained(protocol, act, nearest_refusal(protocol, state, refused[lane]), act.name.replace("_", " "), lane))
+            impossible.append(_explained(protocol, act, nearest_of(protocol, state, refused[lane]), act.name.replace("_", " "), lane))
         # A rule is worth a mention even if the action is possible with other arguments.
         impossible += (_explained(protocol, act, refusal(protocol, state, step), str(step), lane) for lane, step in by_rule.items() if lane in enabled)
     return sorted(_with_distinct_captions(possible), key=lambda found: found.only_sends), impossible

@@ -6,7 +6,7 @@ import ast
 import dataclasses
 import functools
 import traceback
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from types import TracebackType
 from typing import Any
@@ -90,9 +90,15 @@ def refusal(protocol: Protocol, state: State, step: Step) -> Refusal:
     Raises ValueError if it is enabled, TypeError if an argument has another type than its parameter, and SpecError if the step evaluates an
     expression without a value.
     """
+    return _refusal(protocol, state, step)
+
+
+def _refusal(
+    protocol: Protocol, state: State, step: Step, known: NotEnabled | None = None
+) -> Refusal:
     if found := invalid_argument(protocol, state, step):
         return found
-    error = _failure(protocol, state, step)
+    error = known or _failure(protocol, state, step)
     with guarded(protocol, step, state):
         return _explained(protocol, step, error)
 
@@ -110,12 +116,15 @@ def nearest_refusal(protocol: Protocol, state: State, steps: Sequence[Step]) -> 
 
     Raises ValueError if a step is enabled.
     """
+    if len(steps) == 1:
+        return refusal(protocol, state, steps[0])
+    return nearest_of(protocol, state, {step: _failure(protocol, state, step) for step in steps})
 
-    def line_in_action(step: Step) -> int:
-        return next(_in_spec(protocol, _failure(protocol, state, step))).tb_lineno
 
-    nearest = steps[0] if len(steps) == 1 else max(steps, key=line_in_action)
-    return refusal(protocol, state, nearest)
+def nearest_of(protocol: Protocol, state: State, failures: Mapping[Step, NotEnabled]) -> Refusal:
+    """Like `nearest_refusal`, for steps that were tried: each comes with the spec's exception."""
+    nearest = max(failures, key=lambda step: next(_in_spec(protocol, failures[step])).tb_lineno)
+    return _refusal(protocol, state, nearest, failures[nearest])
 
 
 def false_helpers(protocol: Protocol, after: State, step: Step) -> list[Refusal]:

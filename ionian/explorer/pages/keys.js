@@ -23,6 +23,29 @@ function scrollToChosen() {
   }
 }
 
+/** Make a part of the page equal to another. What stays the same is not laid out again. */
+function patch(old, fresh) {
+  if (old.isEqualNode(fresh)) return;
+  if (old.nodeName !== fresh.nodeName) return old.replaceWith(fresh);
+  if (old.nodeType !== Node.ELEMENT_NODE) return void (old.nodeValue = fresh.nodeValue);
+  for (const name of old.getAttributeNames()) {
+    if (!fresh.hasAttribute(name)) old.removeAttribute(name);
+  }
+  for (const name of fresh.getAttributeNames()) {
+    if (old.getAttribute(name) === fresh.getAttribute(name)) continue;
+    old.setAttributeNode(fresh.getAttributeNode(name).cloneNode());
+  }
+  let own = old.firstChild, other = fresh.firstChild;
+  while (own || other) {
+    const nextOwn = own?.nextSibling, nextOther = other?.nextSibling;
+    if (!other) old.removeChild(own);
+    else if (!own) old.appendChild(other);
+    else patch(own, other);
+    own = nextOwn;
+    other = nextOther;
+  }
+}
+
 let wanted = location.search;
 
 /** Show another state of this page. The line with the step stays the same element, so that a screen reader announces it. */
@@ -32,7 +55,10 @@ async function show(query) {
   if (!page || wanted !== query) return;
   if (location.search !== query) history.pushState(null, "", query);
   document.title = page.title;
-  document.querySelector("main").replaceWith(page.querySelector("main"));
+  patch(document.querySelector("main"), page.querySelector("main"));
+  // A link that stays may lead elsewhere now, and what was typed belongs to the old state.
+  document.querySelector("main :focus")?.blur();
+  for (const field of document.querySelectorAll("[type=number]")) field.value = field.defaultValue;
   for (const part of [".tabs", ".now", ".moves"]) document.querySelector(part)?.replaceChildren(...(page.querySelector(part)?.childNodes ?? []));
   // What is done or broken stands at the top.
   scrollTo(0, document.querySelector(".done, .violated, .level .note, .message") ? 0 : top);

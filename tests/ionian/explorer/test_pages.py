@@ -82,6 +82,28 @@ def test_a_leader_is_elected_by_choosing_steps(raft: str, page: Any) -> None:
     assert page.url == won
 
 
+SAME_AS_LOADED = """async () => {
+    const text = await (await fetch(location.href)).text();
+    const loaded = new DOMParser().parseFromString(text, "text/html");
+    return loaded.querySelector("main").isEqualNode(document.querySelector("main"));
+}"""
+
+
+@pytest.mark.slow
+def test_a_page_changed_in_place_equals_the_page_of_its_link(raft: str, page: Any) -> None:
+    page.goto(f"{raft}/Raft?without=vote-once-per-term")
+    chance = random.Random(1)
+    for number in range(16):
+        page.evaluate("document.querySelector('.refused').open = true")
+        page.locator("[type=number][name=node]").fill("7")
+        links = page.locator("a.row" if number % 5 == 4 else "a.step").all()
+        with page.expect_navigation():
+            chance.choice(links[:-1] or links).dispatch_event("click")
+        assert page.evaluate(SAME_AS_LOADED), page.url
+        assert page.locator("[type=number][name=node]").input_value() == "3"
+        assert page.locator("main :focus").count() == 0
+
+
 def test_steps_are_taken_with_the_keyboard_alone(raft: str, page: Any) -> None:
     page.goto(raft)
     page.locator("#n2 .step").first.focus()

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 import spec.raft
+from model_check.behaviour.refusal import nearest_refusal
 from model_check.behaviour.refusal import refusal as refusal_of
 from model_check.behaviour.run import Run
 from spec.language import Scope, Seq, SpecError, Step
@@ -28,6 +29,16 @@ def elected() -> Run:
     assert run.take("handle_vote_reply", N1, VoteReply(Term(1), N2, N1, True))
     assert run.take("become_leader", N1)
     return run
+
+
+def test_the_nearest_refusal_passes_the_most_guards():
+    run = Run(Raft(Scope(node=3, term=2, index=1, value=1)))
+    assert run.take("timeout", N2)
+    follower, candidate = (Step("become_leader", (("n", n),)) for n in (N1, N2))
+    for steps in ([follower, candidate], [candidate, follower], [candidate]):
+        assert nearest_refusal(run.protocol, run.state, steps) == run.refusal("become_leader", N2)
+    with pytest.raises(ValueError, match="is enabled"):
+        nearest_refusal(run.protocol, run.state, [Step("timeout", (("n", n),)) for n in (N1, N2)])
 
 
 def test_steps_are_taken_or_refused():
