@@ -99,6 +99,7 @@ def _refusal(
     if found := invalid_argument(protocol, state, step):
         return found
     error = known or _failure(protocol, state, step)
+    activate(protocol.context)  # a protocol with other rules may have run since the failure
     with guarded(protocol, step, state):
         return _explained(protocol, step, error)
 

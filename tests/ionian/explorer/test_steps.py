@@ -135,3 +135,38 @@ def test_a_step_takes_less_than_100_ms_in_the_default_scope() -> None:
             times.append(min(tries))
     assert len(times) > 40
     assert max(times) < 0.1
+
+
+GATE = '''
+from spec.language import *
+
+class Node(Sort):
+    """A node."""
+
+class Gate(Protocol):
+    """A node goes if it is ready, and has asked."""
+
+    ready: Map[Node, bool]
+    asked: Map[Node, bool]
+
+    def init(self) -> None:
+        self.ready = Map({n: False for n in Node})
+        self.asked = Map({n: False for n in Node})
+
+    @action
+    def wake(self, n: Node) -> None:
+        self.ready[n] = True
+
+    @action
+    def go(self, n: Node) -> None:
+        require((self.asked[n] or not in_force("ask first")) and self.ready[n])
+        self.ready[n] = False
+'''
+
+
+def test_a_removed_rule_is_not_blamed_for_a_refusal(load_spec) -> None:
+    protocol = load_spec(GATE).Gate(Scope(node=2), without=["ask first"])
+    start = protocol.initial_states()[0]
+    state = protocol.attempt(start, protocol.choices(protocol.ir.action("wake"), start)[1])
+    _, impossible = steps_from(protocol, Lanes(protocol), state)
+    assert [found.why for found in impossible if found.what == "go"] == ["Needs: ready[n]."]
