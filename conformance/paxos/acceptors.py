@@ -187,7 +187,7 @@ class PaxosChecker(RefinementChecker):
             arguments, command = (m.ballot, *_slot(m), m.value), self.translation.command(m.value)
             if command and not self.arrived[command]:
                 raise WrongEvent(f"n{event.host} proposed {command!r}, which no client has sent")
-            self.search.take_any(action, [(*arguments, q) for q in self.translation.quorums])
+            self.search.take_any(action, [(*arguments, q) for q in self.translation.promising])
         elif self.search.take(action, a, m) and action == VOTE:
             self._count(a, m)
 

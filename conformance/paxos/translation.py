@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+from collections.abc import Collection
 
 from conformance.judging.describe import describe_ballot
 from impl import paxos as impl
@@ -26,6 +27,9 @@ class Translation:
         self._commands: list[bytes] = []
         self._ballots: dict[impl.Ballot, Ballot] = {}
         self.quorums = _minimal_quorums(self._acceptors, system)
+        wider = [] if system is None else _with_one_more(self.quorums, self._acceptors.values())
+        self.promising = [*self.quorums, *wider]
+        """The quorums whose promises may decide a proposal. The spec has all of them."""
 
     def legend(self) -> dict[str, str]:
         """What acceptors, ballots and values of the spec stand for."""
@@ -36,7 +40,7 @@ class Translation:
 
     def quorum_system(self, _: int) -> tuple[frozenset[int], ...]:
         """The quorums, as the spec takes them."""
-        return tuple(frozenset(a.number for a in q) for q in self.quorums)
+        return tuple(frozenset(a.number for a in q) for q in self.promising)
 
     def separate_quorums(self) -> str:
         """Two quorums without a common member; empty if there are none."""
@@ -89,3 +93,20 @@ def _minimal_quorums(acceptors: dict[int, Acceptor], system: impl.QuorumSystem |
         if system is None or (system(nodes) and not any(smaller <= q for smaller in found)):
             found.append(q)
     return found
+
+
+def _with_one_more(
+    minimal: list[Set[Acceptor]], acceptors: Collection[Acceptor]
+) -> list[Set[Acceptor]]:
+    """Each minimal quorum with one more member, unless a minimal quorum in it has that member.
+
+    With weights, a proposer may hear of the highest vote from a member that its quorum turns out
+    not to need. It may adopt that vote: a larger set still intersects every quorum, which is all
+    that the proofs assume. Among majorities there is no such member.
+    """
+    found: dict[Set[Acceptor], None] = {}
+    for q, a in itertools.product(minimal, acceptors):
+        wider = Set({*q, a})
+        if not any(a in other and other <= wider for other in minimal):
+            found[wider] = None
+    return list(found)

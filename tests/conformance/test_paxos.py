@@ -6,6 +6,7 @@ import re
 import sys
 from collections import Counter
 from dataclasses import replace
+from itertools import combinations
 from pathlib import Path
 from random import Random
 from types import SimpleNamespace
@@ -14,7 +15,15 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).parent))
 from cluster_machines import MultiPaxosMachine, PaxosMachine
-from paxos_changes import CORRECT_MULTI_PAXOS, CORRECT_PAXOS, WRONG_MULTI_PAXOS, WRONG_PAXOS, newest_reply_first, proposals_made_at_the_event
+from paxos_changes import (
+    CORRECT_MULTI_PAXOS,
+    CORRECT_PAXOS,
+    WRONG_MULTI_PAXOS,
+    WRONG_PAXOS,
+    newest_reply_first,
+    proposals_made_at_the_event,
+    small_batches_are_applied,
+)
 
 from conformance import multi_paxos, paxos
 from conformance.explaining.reason import reason_of
@@ -26,6 +35,7 @@ from conformance.making.chaos import Chaos
 from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS_RUNS
 from conformance.multi_paxos.scenarios import lead, tell, vote_unknown_to_the_leader
 from conformance.paxos.scenarios import RUNS as PAXOS_RUNS
+from conformance.paxos.translation import Translation
 from impl.multi_paxos.leadership import Leadership
 from impl.paxos import weighted
 from impl.paxos.acceptor import Acceptor, AcceptorState
@@ -121,6 +131,23 @@ def test_a_late_promise_may_report_a_vote_whose_reply_is_later_still(monkeypatch
     """One write holds a vote, a promise and a second vote. The replies leave in reverse order."""
     newest_reply_first(monkeypatch)
     assert PAXOS_RUNS.run(46, 4).failure is None
+
+
+@pytest.mark.parametrize("weights", [(2, 1, 1, 1, 2), (3, 1, 1), (1, 1, 1, 0), (1, 1, 1, 1, 1)], ids=str)
+def test_each_promise_of_a_quorum_may_decide_the_proposal(weights):
+    system, ids = weighted(dict(enumerate(weights, 1))), [*range(1, len(weights) + 1)]
+    found = [frozenset(a + 1 for a in q) for q in Translation(ids, system).quorum_system(len(ids))]
+    assert all(map(system, found))
+    for heard in (frozenset(some) for size in ids for some in combinations(ids, size)):
+        usable = set().union(*(q for q in found if q <= heard))
+        assert usable == (heard if system(heard) else set())
+
+
+@pytest.mark.slow
+def test_a_leader_may_adopt_the_vote_of_a_member_that_its_quorum_does_not_need(monkeypatch):
+    """n1 and n5 weigh enough. The leader n2 has a higher vote than both."""
+    small_batches_are_applied(monkeypatch)
+    assert MULTI_PAXOS_RUNS.run(38, 5).failure is None
 
 
 @changes(WRONG_PAXOS, WRONG_MULTI_PAXOS)
