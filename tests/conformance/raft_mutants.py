@@ -62,6 +62,14 @@ def _forgets_any_snapshot(advance, node):
     advance(node)
 
 
+def _overlooks_replaced_entries(advance, node):
+    index, _, *rest = node._writing
+    if index <= node.log.last_index:
+        node.log.unchanged = index
+        node._writing = (index, node.log.term(index) or 0, *rest)
+    advance(node)
+
+
 def _overlooks_reads(has_ready, node):
     answered, node.read_states = node.read_states, []
     found, node.read_states = has_ready(node), answered
@@ -229,9 +237,7 @@ MUTANTS = (
         nodes=1,
     ),
     Replacement("a follower commits entries that AppendEntries did not cover", "replication.handle_append_entries", _commits_its_whole_log),
-    Replacement(
-        "a finished write counts for entries that replaced it", "log.Log.persisted", lambda f, log, index, term: f(log, index, log.term(index) or term)
-    ),
+    Replacement("a finished write counts for entries that replaced it", "core.Raft.advance", _overlooks_replaced_entries),
     Replacement("entries are applied before they are committed", "core.Raft.ready", _applies_its_whole_log),
     # --- Snapshots
     Replacement("a restored snapshot loses its last term", "storage.MemoryStorage.restore", setting("_last_compacted_term", lambda *_: 0)),
