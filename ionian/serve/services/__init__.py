@@ -5,5 +5,6 @@
 - `watch_stream.py`: the watchers of one client. `watchers.py`: hands changes to all watchers.
 - `events.py`: the responses for a watcher. `expiry.py`: the leader ends leases.
 - `member.py`: the replica, with etcd's errors. `urls.py`: etcd's form of addresses.
+- `signature.py`: completes the header of each response.
 - `gathering.py`: groups calls. `racing.py`: tasks that end together.
 """

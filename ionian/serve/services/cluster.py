@@ -21,6 +21,9 @@ from ionian.serve.services.urls import Url
 from ionian.serve.store import commands
 from ionian.serve.store.store import Store
 
+_NO_REVISION = pb.ResponseHeader()
+"""As in etcd, the responses of this service have a header without a revision."""
+
 
 class Cluster:
     """The calls for members. For the JSON gateway, the client URLs are those of the gateways."""
@@ -34,7 +37,7 @@ class Cluster:
     async def list_members(self, request: pb.MemberListRequest) -> bytes:
         """MemberList."""
         members = await self._replica.read(self._members, stale=not request.linearizable)
-        return pb.MembersResponse(members=members).SerializeToString()
+        return pb.MembersResponse(header=_NO_REVISION, members=members).SerializeToString()
 
     async def add(self, request: pb.MemberAddRequest) -> bytes:
         """MemberAdd."""
@@ -53,7 +56,8 @@ class Cluster:
             raise invalid(str(error).partition(";")[0]) from None
         added = pb.Member(ID=node, peerURLs=[str(url)], isLearner=request.isLearner)
         members = await self._member.look(self._members)
-        return pb.MemberAddResponse(member=added, members=members).SerializeToString()
+        response = pb.MemberAddResponse(header=_NO_REVISION, member=added, members=members)
+        return response.SerializeToString()
 
     def _peer_url(self, request: pb.MemberAddRequest) -> Url:
         try:

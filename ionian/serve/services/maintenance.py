@@ -23,11 +23,12 @@ class Maintenance:
         summary = self._member.summary
         errors = [] if status.leader else [Error.NO_LEADER.text]
         errors += [f"memberID:{member} alarm:NOSPACE " for member in sorted(summary.alarms)]
+        size = max(summary.size, 1)  # a zero is not sent, and etcd's clients always get a size
         return pb.StatusResponse(
             header=pb.ResponseHeader(revision=summary.revision),
             version=pb.API_VERSION,
-            dbSize=summary.size,
-            dbSizeInUse=summary.size,
+            dbSize=size,
+            dbSizeInUse=size,
             leader=status.leader or 0,
             raftIndex=status.commit_index,
             raftAppliedIndex=status.applied_index,
@@ -37,7 +38,7 @@ class Maintenance:
         ).SerializeToString()
 
     async def move_leader(self, request: pb.MoveLeaderRequest) -> bytes:
-        """MoveLeader. As in etcd, only the leader takes it."""
+        """MoveLeader. As in etcd, only the leader takes it, and the response has no header."""
         replica = self._member.replica
         if replica.status().role != "leader":
             raise EtcdError(Error.NOT_LEADER)

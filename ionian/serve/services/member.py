@@ -19,9 +19,9 @@ from ionian import (
     ReplicaError,
     Stopped,
 )
-from ionian.serve.api import messages as pb
 from ionian.serve.api.errors import Error, EtcdError
 from ionian.serve.services.gathering import Gathering
+from ionian.serve.services.signature import Signature
 from ionian.serve.store import commands
 from ionian.serve.store.commands import Command
 from ionian.serve.store.store import Result, Store
@@ -102,21 +102,14 @@ class Member:
         self._reads = Gathering()
         self._cluster_id = hashed(cluster)
         self._cutting_off: asyncio.TimerHandle | None = None
-        self.signature = self._signature()
-        """Appended to an encoded response, this completes its header: protobuf merges the two."""
-
-    def _signature(self) -> bytes:
-        header = pb.ResponseHeader(
-            cluster_id=self._cluster_id, member_id=self.id, raft_term=self.term
-        )
-        return pb.HeaderOnly(header=header).SerializeToString()
+        self.signature = Signature(self._cluster_id, self.id, self.term)
 
     def notice_leader(self, _: int | None) -> None:
         """The leader or its term has changed."""
         status = self.replica.status()
         self.leader = status.leader
         self.term = status.term
-        self.signature = self._signature()
+        self.signature = Signature(self._cluster_id, self.id, self.term)
         if self._cutting_off is not None:
             self._cutting_off.cancel()
         if self.leader is None:

@@ -25,8 +25,6 @@ from ionian.serve.services.watchers import Watchers
 
 Send: TypeAlias = Callable[[bytes], Awaitable[None]]
 
-_SHORT_BYTES = 4 << 20
-
 
 @dataclass(frozen=True)
 class Method:
@@ -107,9 +105,7 @@ async def call(
         if member.leader is None or not member.is_ready.is_set():
             await _admit(member, method, needs_leader())
         response = await method.answer(checks.parse(method.request, data))
-        if len(response) > _SHORT_BYTES:  # `join` lets the event loop run while it copies
-            return await asyncio.to_thread(b"".join, (response, member.signature))
-        return response + member.signature
+        return await member.signature.sign(response)
     except CallError:
         raise
     except Exception as error:
@@ -121,10 +117,13 @@ async def stream(
 ) -> None:
     """Serve a stream of encoded requests, or raise CallError."""
 
+    async def send_signed(response: bytes) -> None:
+        await send(await member.signature.sign(response))
+
     async def serve() -> None:
         await _admit(member, method, needs_leader)
         requests = (checks.parse(method.request, request) async for request in data)
-        await method.serve(requests, lambda response: send(response + member.signature))
+        await method.serve(requests, send_signed)
 
     async def fail_at(event: asyncio.Event, error: Error) -> None:
         await event.wait()

@@ -49,8 +49,11 @@ def answer(keyspace: Keyspace, request: pb.RangeRequest) -> list[bytes]:
     if has_more:
         del chosen[request.limit :]
     header = pb.ResponseHeader(revision=keyspace.revision)
-    head = pb.RangeResponse(header=header, count=count, more=has_more).SerializeToString()
-    return [head, *(pb.Records(kvs=run).SerializeToString() for run in runs(chosen))]
+    return [  # in the order of the fields' numbers, as etcd sends them
+        pb.RangeResponse(header=header).SerializeToString(),
+        *(pb.Records(kvs=run).SerializeToString() for run in runs(chosen)),
+        pb.RangeResponse(more=has_more, count=count).SerializeToString(),
+    ]
 
 
 def _chosen(request: pb.RangeRequest, records: Iterable[bytes]) -> list[bytes]:

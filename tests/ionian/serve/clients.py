@@ -40,7 +40,11 @@ class Client:
         method = METHODS[name]
         kind = self.channel.stream_stream if name in ("Watch", "LeaseKeepAlive") else self.channel.unary_unary
         path = f"/{method.containing_service.full_name}/{name}"
-        return kind(path, lambda request: request.SerializeToString(), getattr(pb, method.output_type.name).FromString)
+        decode = partial(self.decode, getattr(pb, method.output_type.name))
+        return kind(path, lambda request: request.SerializeToString(), decode)
+
+    def decode(self, kind, data):
+        return kind.FromString(data)
 
     def __getattr__(self, name):
         def call(metadata=(), **fields):

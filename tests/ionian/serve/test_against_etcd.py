@@ -1,12 +1,15 @@
 """Hypothesis sends the same requests to etcd and to Ionian. Answers, revisions, events and errors must be equal.
 
-Left out are ids, terms, the remaining time of a lease, the order within lists of leases and of their keys, how events are batched, and the faults of
+Responses are compared on the wire: the same fields, equally often, in the same order.
+The fields in `OWN_VALUES` and the remaining time of a lease must be present, but may differ.
+Left out are the order within the lists in `UNORDERED`, how events are batched, and the faults of
 etcd 3.4.23 that are named below.
 """
 
 import json
 from collections import Counter, defaultdict
 from contextlib import ExitStack
+from dataclasses import dataclass
 from itertools import product
 from urllib.error import HTTPError
 
@@ -16,11 +19,19 @@ from hypothesis import HealthCheck, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
 
-from benchmarks.serve.clusters import ETCD, IONIAN, Cluster, fetch
+from benchmarks.serve.clusters import ETCD, IONIAN, Cluster, fetch, until
 from tests.ionian.serve import strategies as some
-from tests.ionian.serve.clients import EVERYTHING, Client, Watch, needs_etcd
+from tests.ionian.serve import wire
+from tests.ionian.serve.clients import EVERYTHING, Watch, needs_etcd
 
 pytestmark = [needs_etcd, pytest.mark.slow]
+
+OWN_VALUES = {
+    *("header.cluster_id", "header.member_id", "header.raft_term"),
+    *("dbSize", "dbSizeInUse", "leader", "raftIndex", "raftTerm", "raftAppliedIndex"),
+    *("member.ID", "member.peerURLs", "members.ID", "members.peerURLs", "members.clientURLs"),
+}
+UNORDERED = ("keys", "leases", "members")
 
 
 class Pair:
@@ -36,44 +47,67 @@ class Pair:
     def call(self, name, **fields):
         fields = some.resolved(fields, self.revision)
         theirs, ours = (outcome(client, name, fields) for client in self.clients)
-        assert ours == theirs, (name, fields)
-        if isinstance(ours, tuple):
-            self.seen[ours[1]] += 1
-            return None
-        self.revision = max(self.revision, ours.header.revision)
+        if isinstance(ours, Refusal) or isinstance(theirs, Refusal):
+            assert ours == theirs, (name, fields)
+            self.seen[ours.text] += 1
+            return
+        assert comparable(name, ours) == comparable(name, theirs), (name, fields)
+        self.revision = max(self.revision, ours.message.header.revision)
         if name == "Compact":
             self.compacted = fields["revision"]
-        return ours
+
+
+@dataclass(frozen=True)
+class Refusal:
+    code: grpc.StatusCode
+    text: str
 
 
 def outcome(client, name, fields):
     try:
-        response = client.renew(fields["ID"])[0] if name == "LeaseKeepAlive" else getattr(client, name)(**fields)
+        if name == "LeaseKeepAlive":
+            return client.renew(fields["ID"])[0]
+        return getattr(client, name)(**fields)
     except grpc.RpcError as error:
-        return error.code(), error.details()
+        return Refusal(error.code(), error.details())
+
+
+def comparable(name, response):
+    """The fields of a response, as far as both servers must agree on them."""
+    fields = wire.masked(response.fields(), OWN_VALUES)
     if name == "LeaseTimeToLive":
-        response.keys.sort()
-        if response.grantedTTL and 0 <= response.grantedTTL - response.TTL < 300:
-            response.TTL = 0
-    if name == "Alarm":  # etcd leaves this header empty
-        response.ClearField("header")
-    if name == "LeaseLeases":
-        response.leases.sort(key=lambda lease: lease.ID)
-    return anonymous(response)
-
-
-def anonymous(response):
-    header = response.header
-    header.cluster_id, header.member_id, header.raft_term = (min(number, 1) for number in (header.cluster_id, header.member_id, header.raft_term))
-    return response
+        lease = response.message
+        if lease.grantedTTL and 0 <= lease.grantedTTL - lease.TTL < 300:
+            fields = wire.masked(fields, {"TTL"})
+    if name == "Alarm":  # etcd 3.4 forgets this header; later releases send it
+        fields = [field for field in fields if field.path != "header"]
+    for path in UNORDERED:
+        fields = wire.sorted_at(fields, path)
+    return fields
 
 
 @pytest.fixture
 def pair(tmp_path):
     with ExitStack() as opened:
         nodes = [opened.enter_context(Cluster(program, tmp_path / name, 1)).nodes[0] for name, program in (("etcd", ETCD), ("ionian", IONIAN))]
-        yield Pair(nodes, [opened.enter_context(Client(node.client)) for node in nodes])
+        yield Pair(nodes, [opened.enter_context(wire.Client(node.client)) for node in nodes])
         assert "Traceback" not in nodes[1].log.read_text()
+
+
+@dataclass(frozen=True)
+class Event:
+    revision: int
+    field: wire.Field
+    envelope: list[wire.Field]
+    """The other fields of its response. The header's revision depends on the batch."""
+
+
+def events_of(response):
+    fields = wire.masked(comparable("Watch", response), {"header.revision"})
+    events = [field for field in fields if field.path == "events"]
+    envelope = [field for field in fields if field.path != "events"]
+    revisions = [event.kv.mod_revision for event in response.message.events]
+    return [Event(*both, envelope) for both in zip(revisions, events, strict=True)]
 
 
 class Stream:
@@ -85,8 +119,8 @@ class Stream:
 
     def read(self):
         response = self.watch.next()
-        self.events[response.watch_id] += response.events
-        return None if response.events else anonymous(response)
+        self.events[response.message.watch_id] += events_of(response)
+        return None if response.message.events else response
 
     def answer(self):
         while (response := self.read()) is None:
@@ -95,7 +129,7 @@ class Stream:
 
     def events_until(self, watcher, revision):
         events = self.events[watcher]
-        while not events or events[-1].kv.mod_revision < revision:
+        while not events or events[-1].revision < revision:
             assert self.read() is None
         return self.events.pop(watcher)
 
@@ -176,9 +210,9 @@ class Requests(RuleBasedStateMachine):
 
     def answer(self):
         theirs, ours = (stream.answer() for stream in self.streams)
-        assert ours == theirs
-        self.pair.seen[ours.cancel_reason] += 1
-        return ours
+        assert comparable("Watch", ours) == comparable("Watch", theirs)
+        self.pair.seen[ours.message.cancel_reason] += 1
+        return ours.message
 
     @rule(request=some.watches, ago=st.none() | st.integers(-1, 8))
     def watch(self, request, ago):
@@ -227,7 +261,7 @@ class Requests(RuleBasedStateMachine):
         ours.watch.send(progress_request={})  # unlike etcd's answer, Ionian's follows all earlier events
         ours.answer()
         if events := ours.events.pop(watcher, None):
-            assert self.streams[0].events_until(watcher, events[-1].kv.mod_revision) == events
+            assert self.streams[0].events_until(watcher, events[-1].revision) == events
 
 
 def compare(pair, examples):
@@ -308,6 +342,75 @@ def test_the_alarm(pair):
         pair.call("Txn", failure=[{"request_put": {"key": b"c"}}])
         pair.call("Txn", success=[{"request_delete_range": {"key": b"a"}}])
     assert pair.seen["etcdserver: mvcc: database space exceeded"] == 9
+
+
+def test_the_status_without_keys_with_keys_and_with_an_alarm(pair):
+    pair.call("Status")
+    pair.call("Put", key=b"a")
+    pair.call("Status")
+    pair.call("Alarm", action="ACTIVATE", memberID=7, alarm="NOSPACE")
+    pair.call("Status")
+
+
+def test_responses_that_are_encoded_in_parts(pair):
+    for batch in range(20):
+        keys = [b"%02d/%03d" % (batch, number) for number in range(128)]
+        puts = [{"request_put": {"key": key, "value": bytes(2000)}} for key in keys]
+        pair.call("Txn", success=puts)
+    page = EVERYTHING | {"limit": 2500}
+    pair.call("Range", **page)
+    pair.call("Txn", success=[{"request_txn": {"success": [{"request_range": page}]}}])
+    pair.call("DeleteRange", **EVERYTHING, prev_kv=True)
+    assert pair.revision == 22
+
+
+def test_fragments(pair):
+    def fragments(client):
+        with Watch(client) as watch:
+            watch.create(**EVERYTHING, prev_kv=True, fragment=True, watch_id=7)
+            client.DeleteRange(**EVERYTHING)
+            return [comparable("Watch", watch.next()) for _ in range(3)]
+
+    for key in (b"a", b"b", b"c"):
+        pair.call("Put", key=key, value=bytes(1400 << 10))
+    theirs, ours = map(fragments, pair.clients)
+    assert ours == theirs
+
+
+def life_of_a_second_member(program, root):
+    """The responses while a member joins as a learner, is promoted, and is removed."""
+    responses = []
+
+    def call(node, name, **fields):
+        def accepted():  # etcd refuses changes until its members have been connected for a while
+            with wire.Client(node.client) as client:
+                response = outcome(client, name, fields)
+            return None if isinstance(response, Refusal) else response
+
+        response = until(accepted)
+        responses.append(comparable(name, response))
+        return response.message
+
+    with Cluster(program, root, 1) as cluster:
+        (first,) = cluster.nodes
+        second = cluster.add()
+        first_id = call(first, "MemberList").members[0].ID
+        call(first, "MoveLeader", targetID=first_id)
+        added = call(first, "MemberAdd", peerURLs=[f"http://{second.peer}"], isLearner=True)
+        both = ",".join(f"{node.name}=http://{node.peer}" for node in cluster.nodes)
+        cluster.start(second, f"--initial-cluster={both}", "--initial-cluster-state=existing")
+        until(second.is_healthy)
+        with wire.Client(first.client) as client:
+            until(lambda: all(member.name for member in client.MemberList().message.members))
+        call(second, "Status")
+        call(first, "MemberPromote", ID=added.member.ID)
+        call(first, "MemberRemove", ID=added.member.ID)
+    return responses
+
+
+def test_changes_of_members(tmp_path):
+    theirs = life_of_a_second_member(ETCD, tmp_path / "etcd")
+    assert life_of_a_second_member(IONIAN, tmp_path / "ionian") == theirs
 
 
 GATEWAY_CALLS = [
