@@ -18,6 +18,8 @@ Also in this folder:
 - `voting.py`, `paxos.py`, `multi_paxos.py`: the lemmas of Voting, Paxos and Multi-Paxos.
 - `raft_logs.py`: Raft's lemmas about votes and logs.
 - `deployed_raft.py`, `any_raft.py`: the proofs of the specs that code and traces are compared with. Their lemmas stand in `deployed/`.
+- `durable_raft.py`: the proof of Raft with disks, on which the proof of the code rests. Its lemmas
+  stand in `durable/`.
 - `ledger.py`, `study.py`, `second_solver.py`: write the ledgers and the pages of this folder.
 - `catalogue.py`: what a page of lemmas says, here and in the browser.
 - `examples.py`: shows that the lemmas exclude no action.
@@ -33,7 +35,12 @@ from spec.language import Protocol, SpecError
 OF_THE_PAPERS = {"paxos": "PaxosProof", "raft": "RaftProof", "voting": "VotingProof"}
 """The proofs of the protocols as their papers give them."""
 
-SHIPPED = OF_THE_PAPERS | {"deployed-raft": "DeployedRaftProof", "any-raft": "AnyRaftProof", "multi-paxos": "MultiPaxosProof"}
+SHIPPED = OF_THE_PAPERS | {
+    "deployed-raft": "DeployedRaftProof",
+    "any-raft": "AnyRaftProof",
+    "durable-raft": "DurableRaftProof",
+    "multi-paxos": "MultiPaxosProof",
+}
 """The shipped proofs: the spec's name, and the class in the module of that name."""
 
 

@@ -16,6 +16,7 @@ from spec.language.annotations import declares_switch, is_constant, read_type, r
 from spec.language.captions import read_caption
 from spec.language.channels import add_faults
 from spec.language.checks import check_protocol
+from spec.language.dropping import drop_switches, dropped_actions
 from spec.language.environment import Environment
 from spec.language.errors import SpecError, nearest_or
 from spec.language.live.functions import Definition, read_function
@@ -195,14 +196,15 @@ def parse_protocol(cls: type, base: type) -> ir.ProtocolIR:
 def read_protocol(cls: type, base: type) -> Reading:
     """The IR of a protocol class, and the objects that it was made from."""
     definitions = _definitions(cls, base)
-    found = _protocol(cls, definitions)
+    whole = _protocol(cls, definitions)
+    found = drop_switches(cls, whole)
     types = _types(*found.variables, found.init, *found.actions, *found.properties)
     found = replace(found, sorts=tuple(sorted((t for t in types if isinstance(t, SortType)), key=lambda s: s.name)))
     check_protocol(found)
     types += _types(*(value for mapping in found.refinements for _, value in mapping.assignments))
     unused = definitions.unused()
     methods = {name: method for name, method in definitions.methods.items() if name not in unused}
-    return Reading(found, methods, list(definitions.functions.values()), definitions.numbers, types)
+    return Reading(found, methods, list(definitions.functions.values()), definitions.numbers, types, whole)
 
 
 def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
@@ -216,7 +218,10 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
         init = _action(definitions, definitions.methods["init"])
     actions, properties, refinements = [], [], []
     lane: tuple[str, SortType] | None = None
+    dropped = dropped_actions(cls, definitions.methods)
     for name, method in definitions.methods.items():
+        if name in dropped:
+            continue
         with definitions.noting():
             match method.kind:
                 case kind if name in _names_in(cls, "dropped_lemmas"):

@@ -219,6 +219,10 @@ class Protocol:
     """For a proof: invariants that follow from the lemmas and the theorems before them."""
     dropped_lemmas: ClassVar[tuple[str, ...]] = ()
     """For a proof: lemmas of a base class that this proof neither shows nor uses."""
+    dropped_actions: ClassVar[tuple[str, ...]] = ()
+    """For a variant: actions of a base class that it does not have."""
+    dropped_switches: ClassVar[tuple[str, ...]] = ()
+    """For a variant: switches of a base class that are always off."""
     counting_facts: ClassVar[tuple[str, ...]] = ()
     """For a proof: helpers that are true for all configurations and sets. The prover shows them by counting."""
 
@@ -277,6 +281,10 @@ class Protocol:
         given = scope or cls.default_scope or Scope()
         switches = {name: given.sizes.get(name, 0) for name, _ in cls.ir.switches}
         for name in given.sizes:
+            if name in cls.dropped_switches:
+                if given.sizes[name]:
+                    raise ScopeError(f"{cls.ir.name} does not cover `{name}`; leave {name}=1 out")
+                continue
             if switches.get(name, 0) not in (0, 1):
                 raise ScopeError(f"`{name}` is a switch: write 1 for on or 0 for off, got {switches[name]}")
             if name not in names and name not in switches:
@@ -470,6 +478,8 @@ def _read(cls: type[Protocol]) -> None:
             raise reading.ir.place.error(f"the scope would have a sort and a constant called `{name}`; rename one of the two")
         if name not in vars(cls):
             setattr(cls, name, _constant(name))
+    for name in cls.dropped_switches:
+        setattr(cls, name, property(generated(lambda _: False)))
     cls.ir, cls.syntax_tree = reading.ir, class_text(cls).tree
     reading.members = members_of(cls)
     type.__setattr__(cls, "__reading__", reading)

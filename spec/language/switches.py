@@ -7,7 +7,7 @@ in it. So a part that is off costs a search nothing, and does not show in states
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import fields, replace
 from itertools import combinations
 from typing import Any, TypeGuard
@@ -36,7 +36,17 @@ def is_switch(node: object) -> TypeGuard[ir.Constant]:
 
 def with_switches(protocol: ir.ProtocolIR, on: Collection[str]) -> ir.ProtocolIR:
     """The IR in which these switches are on, and all others off."""
-    setter = _Setter(on)
+    return _with_values(protocol, {name: name in on for name, _ in protocol.switches})
+
+
+def without_switches(protocol: ir.ProtocolIR, names: Collection[str]) -> ir.ProtocolIR:
+    """The IR in which these switches are off for good. The others stay switches."""
+    found = _with_values(protocol, dict.fromkeys(names, False))
+    return replace(found, switches=tuple(item for item in found.switches if item[0] not in names))
+
+
+def _with_values(protocol: ir.ProtocolIR, values: Mapping[str, bool]) -> ir.ProtocolIR:
+    setter = _Setter(values)
     found = replace(
         protocol,
         init=setter.visit(protocol.init),
@@ -79,8 +89,8 @@ def _variables_in(protocol: ir.ProtocolIR) -> set[str]:
 class _Setter:
     """Puts values in the place of switches, and removes what CPython then never evaluates."""
 
-    def __init__(self, on: Collection[str]) -> None:
-        self.on = on
+    def __init__(self, values: Mapping[str, bool]) -> None:
+        self.values = values
         self.true, self.false = (ir.Const(type=BOOL, value=value) for value in (True, False))
         """Only these two objects are folded. A `True` that the spec has written stays."""
         self._visited: dict[int, Any] = {}
@@ -128,8 +138,8 @@ class _Setter:
 
     def _folded(self, node: object) -> object:
         match node:
-            case ir.Constant(name=name) if is_switch(node):
-                return self.true if name in self.on else self.false
+            case ir.Constant(name=name) if name in self.values:
+                return self.true if self.values[name] else self.false
             case ir.Not(operand=operand) if self._is_set(operand):
                 return self.false if operand is self.true else self.true
             case ir.Conditional(condition=condition) if self._is_set(condition):

@@ -25,6 +25,8 @@ class Reading:
     numbers: dict[str, int]
     """The attributes of the class that the spec reads as numbers or truth values."""
     types: list[Type]
+    whole: ir.ProtocolIR
+    """The IR with the parts of the class's `dropped_switches`."""
     members: tuple[object, ...] = ()
     """The result of `members_of` at that time."""
 

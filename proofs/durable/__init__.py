@@ -1,0 +1,10 @@
+"""The parts of the proof of `spec/durable_raft.py`, in the order in which to read them.
+
+`../durable_raft.py` explains the argument, and puts the parts together.
+
+- `history.py`: history variables, and the definitions that the lemmas use.
+- `votes.py`: only written votes elect a leader.
+- `logs.py`: only written entries are counted, and a torn write spares them.
+- `reads.py`: no read is stale.
+- `for_the_code.py`: the facts that the proof of `impl/raft` imports.
+"""

@@ -1,0 +1,109 @@
+"""History variables for the proof of DurableRaft, and the definitions that its lemmas use."""
+
+from __future__ import annotations
+
+from proofs.raft import RaftProof
+from spec.durable_raft import DurableRaft, Round
+from spec.language import History, Map, Quorum, Seq, Set, action, is_quorum
+from spec.raft import Node, RequestVote, Role
+from spec.replicated_log import Entry, Index, Term, Value
+
+
+class DurableHistory(RaftProof, DurableRaft):
+    """DurableRaft with the history of Raft's proof. A crash takes back what was not written."""
+
+    order = (Term, Node, Index, Round, Value)  # type: ignore[assignment]  # one more sort
+    # A node remembers a vote from its disk. That it was cast matters to no lemma here.
+    dropped_lemmas = ("remembered_vote_was_cast",)
+
+    ready_acked: History[Map[tuple[Node, Term], Index]]
+    """`acked` at the node's last Ready."""
+    disk_acked: History[Map[tuple[Node, Term], Index]]
+    """The part of `acked` that no crash takes back."""
+
+    def init(self) -> None:
+        """Nothing is acknowledged."""
+        super().init()
+        self.ready_acked = Map({(n, t): Index(0) for n in Node for t in Term})
+        self.disk_acked = Map({(n, t): Index(0) for n in Node for t in Term})
+
+    @action
+    def handle_request_vote(self, n: Node, m: RequestVote) -> None:
+        """Only a granted request is a vote."""
+        earlier = self.votes
+        super().handle_request_vote(n, m)
+        if not self.grants_vote(n, m):
+            self.votes = earlier
+
+    @action
+    def acknowledge_committed(self, n: Node) -> None:
+        """The node acknowledges the log of its term up to its commit index."""
+        super().acknowledge_committed(n)
+        t = self.current_term[n]
+        self.acked[n, t] = max(self.acked[n, t], self.commit_index[n])
+
+    @action
+    def begin_write(self, n: Node) -> None:
+        """The Ready has all acknowledgements so far."""
+        super().begin_write(n)
+        for t in Term:
+            self.ready_acked[n, t] = self.acked[n, t]
+
+    @action
+    def write_log(self, n: Node, last: Index, snapshot: Index) -> None:
+        """A leader may count an entry as soon as its disk has it."""
+        super().write_log(n, last, snapshot)
+        t = self.ready_term[n]
+        self.disk_acked[n, t] = max(self.disk_acked[n, t], min(self.ready_acked[n, t], last))
+
+    @action
+    def finish_write(self, n: Node) -> None:
+        """The acknowledgements of the Ready are final."""
+        super().finish_write(n)
+        for t in Term:
+            self.disk_acked[n, t] = self.ready_acked[n, t]
+
+    @action
+    def restart(self, n: Node) -> None:
+        """Votes and acknowledgements that were not written never happened."""
+        super().restart(n)
+        self.votes = Set(
+            {x for x in self.votes if x.voter != n or self.on_disk(x.term, n, x.candidate)}
+        )
+        for t in Term:
+            self.acked[n, t] = self.disk_acked[n, t]
+            self.ready_acked[n, t] = self.disk_acked[n, t]
+
+    # --- Definitions
+
+    def choosable(self, t: Term, i: Index, q: Quorum[Node]) -> bool:
+        """Whether each member of q has acknowledged an entry, or has no later term on its disk."""
+        return all(i <= self.acked[v, t] or self.disk_term[v] <= t for v in q)
+
+    def on_disk(self, t: Term, v: Node, candidate: Node) -> bool:
+        """Whether the disk of node v keeps it from any other vote in term t."""
+        return t < self.disk_term[v] or (t == self.disk_term[v] and self.disk_vote[v] == candidate)
+
+    def in_ready(self, t: Term, v: Node, candidate: Node) -> bool:
+        """The same, once its last Ready is written."""
+        return t < self.ready_term[v] or (
+            t == self.ready_term[v] and self.ready_vote[v] == candidate
+        )
+
+    def in_memory(self, t: Term, v: Node, candidate: Node) -> bool:
+        """The same, once its memory is written."""
+        return t < self.current_term[v] or (
+            t == self.current_term[v] and self.voted_for[v] == candidate
+        )
+
+    def follows_leaders(self, log: Seq[Index, Entry]) -> bool:
+        """Whether the author of each entry had the same log up to that entry."""
+        return all(self.agrees(log, self.leader_log[log[i].term], i) for i in log.indices())
+
+    def may_win(self, n: Node) -> bool:
+        """Whether node n may become leader."""
+        return (
+            self.role[n] == Role.CANDIDATE
+            and is_quorum(self.votes_granted[n], Node)
+            and self.disk_term[n] == self.current_term[n]
+        )

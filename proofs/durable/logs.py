@@ -1,0 +1,193 @@
+"""Why committed entries stay, although a crash may tear a write.
+
+A leader counts only acknowledgements that are on a disk, and no write touches a choosable entry
+that the disk has acknowledged.
+"""
+
+from __future__ import annotations
+
+from proofs.durable.votes import DurableVotes
+from spec.language import is_quorum, lemma, quorums
+from spec.raft import Node, Role
+from spec.replicated_log import Term
+
+
+class DurableLogs(DurableVotes):
+    """Lemmas about logs and acknowledgements in memory, in the Ready and on the disk."""
+
+    # --- Logs
+
+    @lemma("disk: logs")
+    def stored_terms_reached(self) -> bool:
+        """Each copy has reached the terms of its entries."""
+        return all(
+            all(
+                self.ready_log[n][i].term <= self.ready_term[n] for i in self.ready_log[n].indices()
+            )
+            and all(
+                self.disk_log[n][i].term <= self.disk_term[n] for i in self.disk_log[n].indices()
+            )
+            for n in Node
+        )
+
+    @lemma("disk: logs")
+    def ready_logs_follow_leaders(self) -> bool:
+        """`logs_follow_leaders`, for the Ready."""
+        return all(self.follows_leaders(self.ready_log[n]) for n in Node)
+
+    @lemma("disk: logs")
+    def disk_logs_follow_leaders(self) -> bool:
+        """`logs_follow_leaders`, for the disk."""
+        return all(self.follows_leaders(self.disk_log[n]) for n in Node)
+
+    # --- Acknowledgements
+
+    @lemma("disk: acknowledgements")
+    def acks_reach_the_disk_in_order(self) -> bool:
+        """The disk follows the Ready, and the Ready follows the memory."""
+        return all(
+            self.disk_acked[n, t] <= self.ready_acked[n, t] <= self.acked[n, t]
+            for n in Node
+            for t in Term
+        )
+
+    @lemma("disk: acknowledgements")
+    def stored_acks_in_reached_terms(self) -> bool:
+        """`acked_in_reached_terms`, for the Ready and the disk."""
+        return all(
+            (self.ready_acked[n, t] == 0 or t <= self.ready_term[n])
+            and (self.disk_acked[n, t] == 0 or t <= self.disk_term[n])
+            for n in Node
+            for t in Term
+        )
+
+    @lemma("disk: acknowledgements")
+    def acks_wait(self) -> bool:
+        """An acknowledgement is no further on its way than its entries."""
+        return all(
+            m.match_index <= self.ready_acked[m.follower, m.term]
+            for m in self.ready_acks
+            if m.success
+        ) and all(
+            m.match_index <= self.disk_acked[m.follower, m.term]
+            for m in self.released_acks
+            if m.success
+        )
+
+    @lemma("disk: acknowledgements")
+    def matches_are_on_disk(self) -> bool:
+        """A leader counts only final acknowledgements."""
+        return all(
+            self.match_index[n, p] <= self.disk_acked[p, self.current_term[n]]
+            for n in Node
+            if self.role[n] == Role.LEADER
+            for p in Node
+        )
+
+    @lemma("disk: acknowledgements")
+    def leader_holds_its_copies(self) -> bool:
+        """Each copy of a leader has acknowledged the entries of its term that it holds."""
+        return all(
+            all(
+                i <= self.ready_acked[n, self.current_term[n]]
+                for i in self.ready_log[n].indices()
+                if self.ready_log[n][i].term == self.current_term[n]
+            )
+            and all(
+                i <= self.disk_acked[n, self.current_term[n]]
+                for i in self.disk_log[n].indices()
+                if self.disk_log[n][i].term == self.current_term[n]
+            )
+            for n in Node
+            if self.role[n] == Role.LEADER
+        )
+
+    # --- Choosable entries survive a torn write
+
+    @lemma("disk: choosable entries")
+    def choosable_stays_in_readys(self) -> bool:
+        """A Ready has its acknowledged choosable entries, and the next write spares them."""
+        return all(
+            self.has(self.ready_log[n], i, t) and i <= self.unchanged[n]
+            for t in Term
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t
+            for n in Node
+            if i <= self.ready_acked[n, t]
+            for q in quorums(Node)
+            if self.choosable(t, i, q)
+        )
+
+    @lemma("disk: choosable entries")
+    def choosable_stays_on_disks(self) -> bool:
+        """A disk has its acknowledged choosable entries, and the present write spares them."""
+        return all(
+            self.has(self.disk_log[n], i, t) and i <= self.written[n]
+            for t in Term
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t
+            for n in Node
+            if i <= self.disk_acked[n, t]
+            for q in quorums(Node)
+            if self.choosable(t, i, q)
+        )
+
+    @lemma("choosable entries")
+    def winner_has_choosable(self) -> bool:
+        """A candidate that may win has every choosable entry of earlier terms."""
+        return all(
+            self.has(self.log[n], i, t)
+            for n in Node
+            if self.may_win(n)
+            for t in Term
+            if t < self.current_term[n]
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t
+            for q in quorums(Node)
+            if self.choosable(t, i, q)
+        )
+
+    # --- Commitment
+
+    @lemma("commitment")
+    def winner_has_committed(self) -> bool:
+        """A candidate that may win has every entry that was committed in an earlier term."""
+        return all(
+            i <= self.log[n].last and self.log[n][i] == self.committed[i]
+            for n in Node
+            if self.may_win(n)
+            for i in self.committed.indices()
+            if i <= self.commit_point[self.current_term[n]].index
+        )
+
+    @lemma("disk: commitment")
+    def commit_points_are_on_disks(self) -> bool:
+        """Every commit point rests on final acknowledgements of a quorum."""
+        return all(
+            is_quorum(
+                {
+                    v
+                    for v in Node
+                    if self.commit_point[t].by <= self.disk_acked[v, self.commit_point[t].term]
+                },
+                Node,
+            )
+            for t in Term
+            if self.commit_point[t].index > 0
+        )
+
+    @lemma("disk: commitment")
+    def snapshots_follow_commits(self) -> bool:
+        """A snapshot is of entries that were handed out as committed."""
+        return all(
+            self.snapshot_index[n] <= self.ready_commit[n] <= self.commit_index[n] for n in Node
+        )
+
+    @lemma("disk: commitment")
+    def copies_know_commit_points(self) -> bool:
+        """`nodes_know_commit_points`, for the Ready and the disk."""
+        return all(
+            self.ready_commit[n] <= self.commit_point[self.ready_term[n]].index
+            and self.snapshot_index[n] <= self.commit_point[self.disk_term[n]].index
+            for n in Node
+        )

@@ -1,0 +1,132 @@
+"""Why a term has one leader, although a crash takes back the votes that were not written."""
+
+from __future__ import annotations
+
+from proofs.durable.history import DurableHistory
+from proofs.raft_history import Vote
+from spec.language import is_quorum, lemma
+from spec.raft import Node, Role
+
+
+class DurableVotes(DurableHistory):
+    """Lemmas about terms and votes in memory, in the Ready and on the disk."""
+
+    @lemma("disk: terms and votes")
+    def terms_reach_the_disk_in_order(self) -> bool:
+        """The disk follows the Ready, and the Ready follows the memory.
+
+        The last part follows from the others only where a step names the Ready's term.
+        """
+        return (
+            all(self.disk_term[n] <= self.ready_term[n] for n in Node)
+            and all(self.ready_term[n] <= self.current_term[n] for n in Node)
+            and all(self.disk_term[n] <= self.current_term[n] for n in Node)
+        )
+
+    @lemma("disk: terms and votes")
+    def votes_reach_the_disk_in_order(self) -> bool:
+        """Within a term, a younger copy has the vote of an older one."""
+        return (
+            all(
+                self.in_ready(self.disk_term[n], n, c)
+                for n in Node
+                for c in Node
+                if self.disk_vote[n] == c
+            )
+            and all(
+                self.in_memory(self.ready_term[n], n, c)
+                for n in Node
+                for c in Node
+                if self.ready_vote[n] == c
+            )
+            and all(
+                self.in_memory(self.disk_term[n], n, c)
+                for n in Node
+                for c in Node
+                if self.disk_vote[n] == c
+            )
+        )
+
+    @lemma("disk: terms and votes")
+    def candidates_vote_in_each_copy(self) -> bool:
+        """Each copy that has a candidate's term also has its vote for itself."""
+        return all(
+            self.voted_for[n] == n
+            and (self.ready_term[n] < self.current_term[n] or self.ready_vote[n] == n)
+            and (self.disk_term[n] < self.current_term[n] or self.disk_vote[n] == n)
+            for n in Node
+            if self.role[n] == Role.CANDIDATE
+        )
+
+    @lemma("disk: terms and votes")
+    def messages_were_made(self) -> bool:
+        """A released message was in a Ready, and one in a Ready was made."""
+        return (
+            self.released_requests <= self.ready_requests
+            and self.ready_requests <= self.vote_requests
+            and self.released_votes <= self.ready_votes
+            and self.ready_votes <= self.vote_replies
+            and self.released_acks <= self.ready_acks
+            and self.ready_acks <= self.append_replies
+        )
+
+    @lemma("disk: terms and votes")
+    def requests_wait(self) -> bool:
+        """A request for votes is no further on its way than the candidate's term."""
+        return all(m.term <= self.ready_term[m.candidate] for m in self.ready_requests) and all(
+            m.term <= self.disk_term[m.candidate] for m in self.released_requests
+        )
+
+    @lemma("disk: terms and votes")
+    def votes_wait(self) -> bool:
+        """A vote is no further on its way than its record."""
+        return all(
+            self.in_ready(m.term, m.voter, m.candidate) for m in self.ready_votes if m.vote_granted
+        ) and all(
+            self.on_disk(m.term, m.voter, m.candidate)
+            for m in self.released_votes
+            if m.vote_granted
+        )
+
+    @lemma("disk: terms and votes")
+    def candidates_of_others_are_on_disk(self) -> bool:
+        """A candidate with the vote of another node cannot lose its term."""
+        return all(
+            x.term <= self.disk_term[x.candidate] for x in self.votes if x.voter != x.candidate
+        )
+
+    @lemma("disk: terms and votes")
+    def counted_votes_are_on_disk(self) -> bool:
+        """A candidate counts only written votes of other nodes."""
+        return all(
+            self.on_disk(self.current_term[n], v, n)
+            for n in Node
+            if self.role[n] == Role.CANDIDATE
+            for v in self.votes_granted[n]
+            if v != n
+        )
+
+    @lemma("terms and votes")
+    def leaders_were_elected(self) -> bool:
+        """Every leader got written votes of a quorum in its term."""
+        return all(
+            is_quorum(
+                {
+                    v
+                    for v in Node
+                    if Vote(x.term, v, x.node) in self.votes and self.on_disk(x.term, v, x.node)
+                },
+                Node,
+            )
+            for x in self.leaders
+        )
+
+    @lemma("disk: terms and votes")
+    def leaders_are_on_disk(self) -> bool:
+        """A node that was elected in a term cannot lose that term."""
+        return all(x.term <= self.disk_term[x.node] for x in self.leaders)
+
+    @lemma("disk: terms and votes")
+    def requests_are_of_later_terms(self) -> bool:
+        """The entries of a candidate are older than the term of its request for votes."""
+        return all(m.last_log_term < m.term for m in self.vote_requests)

@@ -1,0 +1,368 @@
+"""Raft on nodes whose memory runs ahead of their disk, as in `impl/raft`.
+
+The variables of DeployedRaft are the nodes' memory, and its own methods change them. A node has
+two more copies of its term, vote and log: those of its last Ready, and those on its disk. The
+write from one to the other takes several steps. A crash may come between any two of them.
+
+The inherited sets hold all messages that a node has made. A leader's AppendEntries leave at once.
+All others first go into a Ready, and are released when that Ready is written.
+
+ReadIndex (`reads=1`) has messages here, so that each step reads only one node and one message.
+The members are fixed, and there are no leases. `ionian prove durable-raft` proves this spec.
+"""
+
+from __future__ import annotations
+
+from spec.deployed_raft import DeployedRaft
+from spec.language import (
+    Map,
+    Option,
+    Ordered,
+    Scope,
+    Seq,
+    Set,
+    Volatile,
+    action,
+    action_property,
+    first,
+    invariant,
+    record,
+    require,
+    witness,
+)
+from spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role, VoteReply
+from spec.replicated_log import Entry, Index, Term
+
+
+class Round(Ordered, zero=True):
+    """A round of heartbeats in a leader's term. Round 0 confirms no read."""
+
+
+@record
+class Probe:
+    """A leader asks whether it still leads: what a heartbeat says about reads."""
+
+    term: Term
+    leader: Node
+    round: Round
+
+
+@record
+class Echo:
+    """A node answers a probe: it knew of no later term when the probe arrived."""
+
+    term: Term
+    follower: Node
+    round: Round
+
+
+class DurableRaft(DeployedRaft, variant=True):
+    """DeployedRaft with writes in flight, withheld messages, and crashes that tear a write."""
+
+    default_scope = Scope(node=2, term=1, index=1, value=1, round=1)
+    default_reductions = frozenset({"symmetry"})
+    leaves_out = "membership changes, leases"
+    dropped_switches = ("members", "leases")
+    # These steps stand for a disk in DeployedRaft. The write and `restart` replace them.
+    dropped_actions = (
+        "compact",
+        "recall_snapshot",
+        "vote_in_silence",
+        "store_in_silence",
+        "restore_in_silence",
+        "lose_unwritten",
+    )
+
+    ready_term: Map[Node, Term]
+    """The term at the node's last Ready."""
+    ready_vote: Map[Node, Option[Node]]
+    """The vote at that time."""
+    ready_log: Map[Node, Seq[Index, Entry]]
+    """The log at that time."""
+    ready_commit: Map[Node, Index]
+    """The commit index at that time."""
+    disk_term: Map[Node, Term]
+    """The term on the node's disk."""
+    disk_vote: Map[Node, Option[Node]]
+    """The vote on the disk."""
+    disk_log: Map[Node, Seq[Index, Entry]]
+    """The log on the disk. Up to `snapshot_index`, a snapshot stands for it."""
+    unchanged: Map[Node, Index]
+    """Up to where the log in memory has not changed since the last Ready."""
+    written: Map[Node, Index]
+    """The last position that the present write will not touch, or not again."""
+    ready_requests: Set[RequestVote]
+    """The requests for votes that were in a Ready."""
+    ready_votes: Set[VoteReply]
+    """The votes that were in a Ready."""
+    ready_acks: Set[AppendReply]
+    """The acknowledgements that were in a Ready."""
+    released_requests: Set[RequestVote]
+    """The requests for votes that the network has."""
+    released_votes: Set[VoteReply]
+    """The votes that the network has."""
+    released_acks: Set[AppendReply]
+    """The acknowledgements that the network has."""
+    probes: Set[Probe]
+    """All probes ever sent."""
+    echoes: Set[Echo]
+    """All answers to them. They wait for no write, and a crash takes none back."""
+    sent_round: Volatile[Map[Node, Round]]
+    """On leaders: the highest round that the node has sent in its term."""
+    awaited_round: Volatile[Map[Node, Round]]
+    """On leaders: `sent_round` when the waiting read arrived. Only later rounds confirm it."""
+
+    def init(self) -> None:
+        """All disks are empty."""
+        super().init()
+        self.ready_term = Map({n: Term(0) for n in Node})
+        self.ready_vote = Map({n: None for n in Node})
+        self.ready_log = Map({n: Seq.empty(Index) for n in Node})
+        self.ready_commit = Map({n: Index(0) for n in Node})
+        self.disk_term = Map({n: Term(0) for n in Node})
+        self.disk_vote = Map({n: None for n in Node})
+        self.disk_log = Map({n: Seq.empty(Index) for n in Node})
+        self.unchanged = Map({n: Index(0) for n in Node})
+        self.written = Map({n: Index(0) for n in Node})
+        self.ready_requests = Set()
+        self.ready_votes = Set()
+        self.ready_acks = Set()
+        self.released_requests = Set()
+        self.released_votes = Set()
+        self.released_acks = Set()
+        self.probes = Set()
+        self.echoes = Set()
+        self.sent_round = Map({n: Round(0) for n in Node})
+        self.awaited_round = Map({n: Round(0) for n in Node})
+
+    # --- Steps in memory. They are those of DeployedRaft, with five more guards.
+
+    @action
+    def handle_request_vote(self, n: Node, m: RequestVote) -> None:
+        """Only a released request arrives."""
+        super().handle_request_vote(n, m)
+        require(m in self.released_requests, rule="a request for votes waits for the write")
+
+    @action
+    def handle_vote_reply(self, n: Node, m: VoteReply) -> None:
+        """Only a released vote arrives."""
+        super().handle_vote_reply(n, m)
+        require(m in self.released_votes, rule="a vote waits for the write")
+
+    @action
+    def handle_append_reply(self, n: Node, m: AppendReply) -> None:
+        """Only a released acknowledgement arrives."""
+        super().handle_append_reply(n, m)
+        require(m in self.released_acks, rule="an acknowledgement waits for the write")
+
+    @action
+    def become_leader(self, n: Node) -> None:
+        """A leader sends without waiting, so it must never begin its term again."""
+        super().become_leader(n)
+        require(self.disk_term[n] == self.current_term[n], rule="a leader's term is on disk")
+        if self.reads:
+            self.sent_round[n] = Round(0)
+
+    @action
+    def advance_commit(self, n: Node, i: Index) -> None:
+        """If a commit needs the leader's own copy, that copy is on its disk."""
+        super().advance_commit(n, i)
+        require(
+            self.counted[n] < i or self.is_on_disk(n, i),
+            rule="a leader counts only its written copy",
+        )
+
+    @action
+    def handle_append_entries(self, n: Node, m: AppendEntries) -> None:
+        """Note where the log in memory is cut."""
+        accepts = m.term >= self.current_term[n] and self.follows_on(n, m)
+        cut = first(
+            i
+            for i in m.entries.indices()
+            if accepts and i <= self.log[n].last and self.log[n][i].term != m.entries[i].term
+        )
+        super().handle_append_entries(n, m)
+        self.unchanged[n] = self.unchanged[n] if cut is None else min(self.unchanged[n], cut - 1)
+
+    @action
+    def adopt_term(self, n: Node, t: Term) -> None:
+        """Node n hears of any term: the node that spoke of it may have lost it in a crash."""
+        self.observe_term(n, t)
+
+    # --- The write
+
+    @action("{n} begins a write")
+    def begin_write(self, n: Node) -> None:
+        """Node n hands out a Ready: its state, and the messages that wait."""
+        self.ready_term[n] = self.current_term[n]
+        self.ready_vote[n] = self.voted_for[n]
+        self.ready_log[n] = self.log[n]
+        self.ready_commit[n] = self.commit_index[n]
+        self.written[n] = self.unchanged[n]
+        self.unchanged[n] = self.log[n].last
+        self.ready_requests |= {m for m in self.vote_requests if m.candidate == n}
+        self.ready_votes |= {m for m in self.vote_replies if m.voter == n}
+        self.ready_acks |= {m for m in self.append_replies if m.follower == n}
+
+    @action("{n} writes its term and vote")
+    def write_hard_state(self, n: Node) -> None:
+        """Term and vote reach the disk together."""
+        self.disk_term[n] = self.ready_term[n]
+        self.disk_vote[n] = self.ready_vote[n]
+
+    @action("{n} writes its log up to {last}, with a snapshot up to {snapshot}")
+    def write_log(self, n: Node, last: Index, snapshot: Index) -> None:
+        """The disk gets a beginning of the Ready's log, and loses all that it had after it.
+
+        This is also a truncation alone, the writing of a received snapshot, and a compaction.
+        """
+        require(self.disk_term[n] == self.ready_term[n], rule="the hard state is written first")
+        require(self.written[n] <= last, rule="a write leaves unchanged entries alone")
+        require(last <= self.ready_log[n].last)
+        require(self.snapshot_index[n] <= snapshot and snapshot <= last)
+        require(snapshot <= self.ready_commit[n], rule="a snapshot is of entries handed out")
+        self.disk_log[n] = Seq.empty(Index)
+        self.disk_log[n] = self.disk_log[n].extend(self.ready_log[n].window(Index(0), last))
+        self.written[n] = last
+        self.snapshot_index[n] = snapshot
+
+    @action("{n} ends its write, and releases messages")
+    def finish_write(self, n: Node) -> None:
+        """The disk has the whole Ready, so its messages leave."""
+        require(
+            self.disk_term[n] == self.ready_term[n] and self.disk_vote[n] == self.ready_vote[n],
+            rule="a write ends with the hard state on disk",
+        )
+        require(self.disk_log[n] == self.ready_log[n], rule="a write ends with the log on disk")
+        self.written[n] = self.ready_log[n].last
+        self.released_requests |= {m for m in self.ready_requests if m.candidate == n}
+        self.released_votes |= {m for m in self.ready_votes if m.voter == n}
+        self.released_acks |= {m for m in self.ready_acks if m.follower == n}
+
+    @action("{n} CRASHES, and starts from its disk")
+    def restart(self, n: Node) -> None:
+        """Node n loses its memory, the rest of its write, and all messages that still wait."""
+        self.forget(n)
+        self.current_term[n] = self.disk_term[n]
+        self.voted_for[n] = self.disk_vote[n]
+        self.log[n] = self.disk_log[n]
+        self.commit_index[n] = self.snapshot_index[n]
+        self.ready_term[n] = self.disk_term[n]
+        self.ready_vote[n] = self.disk_vote[n]
+        self.ready_log[n] = self.disk_log[n]
+        self.ready_commit[n] = self.snapshot_index[n]
+        self.unchanged[n] = self.disk_log[n].last
+        self.written[n] = self.disk_log[n].last
+        self.ready_requests = Set(
+            {m for m in self.ready_requests if m.candidate != n or m in self.released_requests}
+        )
+        self.vote_requests = Set(
+            {m for m in self.vote_requests if m.candidate != n or m in self.released_requests}
+        )
+        self.ready_votes = Set(
+            {m for m in self.ready_votes if m.voter != n or m in self.released_votes}
+        )
+        self.vote_replies = Set(
+            {m for m in self.vote_replies if m.voter != n or m in self.released_votes}
+        )
+        self.ready_acks = Set(
+            {m for m in self.ready_acks if m.follower != n or m in self.released_acks}
+        )
+        self.append_replies = Set(
+            {m for m in self.append_replies if m.follower != n or m in self.released_acks}
+        )
+
+    # --- ReadIndex (dissertation, 6.4)
+
+    @action
+    def begin_read(self, n: Node, i: Index) -> None:
+        """Leader n receives a read. The rounds that it has sent so far cannot confirm it."""
+        super().begin_read(n, i)
+        self.awaited_round[n] = self.sent_round[n]
+
+    @action("{n} sends a probe of round {r}")
+    def send_probe(self, n: Node, r: Round) -> None:
+        """Leader n sends a heartbeat of a new round, or of an old one again."""
+        require(self.reads)
+        require(self.role[n] == Role.LEADER)
+        self.probes |= {Probe(self.current_term[n], n, r)}
+        self.sent_round[n] = max(self.sent_round[n], r)
+
+    @action("{m.leader} -> {n}  probe of round {m.round}, term {m.term}")
+    def answer_probe(self, n: Node, m: Probe) -> None:
+        """Node n answers a probe at once, without a write."""
+        require(m in self.probes)
+        require(self.reads)
+        # A term in memory is never behind that on the disk, which a later leader has counted on.
+        require(self.current_term[n] <= m.term, rule="confirm no earlier term")
+        self.echoes |= {Echo(m.term, n, m.round)}
+
+    @action
+    def confirm_read(self, n: Node, p: Node) -> None:
+        """Leader n counts itself, or an echo of node p, for its waiting read."""
+        require(self.reads)
+        require(self.role[n] == Role.LEADER and self.reading[n])
+        # An echo of an earlier round may have left before a later leader was elected.
+        require(p == n or self.has_fresh_echo(n, p), rule="a read needs echoes of a later round")
+        self.confirmed[n] |= {p}
+
+    # --- Properties. Those of Figure 3 are inherited, and speak of the memory.
+
+    @action_property
+    def terms_never_decrease(self, after: DurableRaft) -> bool:
+        """The term on a disk never decreases. That in memory does, in a crash."""
+        return all(self.disk_term[n] <= after.disk_term[n] for n in Node)
+
+    @action_property
+    def commit_index_never_decreases(self, after: DurableRaft) -> bool:
+        """A commit index never decreases, except to the snapshot at a restart."""
+        return all(
+            self.commit_index[n] <= after.commit_index[n]
+            or (after.commit_index[n] == after.snapshot_index[n] and after.role[n] == Role.FOLLOWER)
+            for n in Node
+        )
+
+    @invariant
+    def applied_entries_are_committed(self) -> bool:
+        """What a Ready hands to the state machine is the committed log."""
+        return all(self.is_committed(self.ready_log[n], self.ready_commit[n]) for n in Node)
+
+    @invariant
+    def stored_snapshots_are_committed(self) -> bool:
+        """A snapshot on a disk stands for committed entries."""
+        return all(self.is_committed(self.disk_log[n], self.snapshot_index[n]) for n in Node)
+
+    @witness
+    def a_server_recalls_its_snapshot(self, after: DurableRaft) -> bool:
+        """A leader crashes, and starts from its snapshot."""
+        return any(
+            self.role[n] == Role.LEADER and after.commit_index[n] > 0 and after.counted[n] == 0
+            for n in Node
+            if self.counted[n] > 0
+        )
+
+    @witness
+    def a_crash_loses_a_vote(self, after: DurableRaft) -> bool:
+        """A vote in a Ready never leaves."""
+        return any(m not in after.vote_replies for m in self.ready_votes)
+
+    # --- Parts of the steps
+
+    def is_on_disk(self, n: Node, i: Index) -> bool:
+        """Whether the disk of node n has the entry that its memory has at index i."""
+        return i <= self.disk_log[n].last and self.disk_log[n][i] == self.log[n][i]
+
+    def has_fresh_echo(self, n: Node, p: Node) -> bool:
+        """Whether node p has answered a round that leader n began after its read arrived."""
+        return any(
+            m.follower == p and m.term == self.current_term[n] and m.round > self.awaited_round[n]
+            for m in self.echoes
+        )
+
+    def is_committed(self, log: Seq[Index, Entry], last: Index) -> bool:
+        """Whether a log is the committed one, up to an index."""
+        return last <= log.last and all(
+            i <= self.committed.last and log[i] == self.committed[i]
+            for i in log.indices()
+            if i <= last
+        )

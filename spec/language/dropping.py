@@ -1,0 +1,68 @@
+"""What a variant leaves out of its base class: `dropped_actions` and `dropped_switches`.
+
+A dropped part is not in the IR, so no engine and no proof sees it, and no scope can ask for it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from spec.language import ir
+from spec.language.errors import nearest_or
+from spec.language.live.functions import Definition
+from spec.language.source import class_text
+from spec.language.switches import without_switches
+
+
+def dropped_actions(cls: type, methods: Mapping[str, Definition]) -> tuple[str, ...]:
+    """The actions that a class leaves out. Raises SpecError for any other name."""
+    owner, names = _declared(cls, "dropped_actions")
+    actions = [name for name, method in methods.items() if method.kind == "action"]
+    for name in names:
+        _check_known(owner, "dropped_actions", name, actions)
+        # A step that was written after the list would vanish, and no verdict would cover it.
+        if issubclass(methods[name].owner or object, owner):
+            found = f"`{name}` is in `dropped_actions` of {owner.__name__}, so it would never run"
+            raise methods[name].place.error(f"{found}; rename it, or remove it from that list")
+    return names
+
+
+def drop_switches(cls: type, protocol: ir.ProtocolIR) -> ir.ProtocolIR:
+    """The IR without the switches that a class leaves off, and without their rules."""
+    owner, names = _declared(cls, "dropped_switches")
+    if not names:
+        return protocol
+    for name in names:
+        _check_known(owner, "dropped_switches", name, [known for known, _ in protocol.switches])
+    found = without_switches(protocol, names)
+    gone = _rules_in(protocol) - _rules_in(found)
+    return replace(found, rules=tuple(rule for rule in found.rules if rule[0] not in gone))
+
+
+def _declared(cls: type, attribute: str) -> tuple[type, tuple[str, ...]]:
+    """The class that sets an attribute, and the names in it."""
+    owner = next((base for base in cls.__mro__ if attribute in vars(base)), cls)
+    names = getattr(cls, attribute, ())
+    if names == ():
+        return owner, ()
+    place = class_text(owner).place_of(attribute)
+    if not isinstance(names, tuple) or not all(isinstance(name, str) for name in names):
+        raise place.error(f'`{attribute}` must be a tuple of names; write {attribute} = ("name",)')
+    if not getattr(owner, "is_variant", False):
+        instead = f"write `class {owner.__name__}(Base, variant=True)`"
+        raise place.error(f"only a variant may have `{attribute}`; {instead}")
+    return owner, names
+
+
+def _check_known(owner: type, attribute: str, name: str, known: list[str]) -> None:
+    if name not in known:
+        kinds = attribute.removeprefix("dropped_")
+        instead = nearest_or(name, known, "remove it")
+        found = f"`{attribute}` names `{name}`, which is not among the {kinds}"
+        raise class_text(owner).place_of(attribute).error(f"{found}; {instead}")
+
+
+def _rules_in(protocol: ir.ProtocolIR) -> set[str]:
+    nodes = ir.walk_all((protocol.init, *protocol.actions))
+    return {node.rule for node in nodes if isinstance(node, ir.Require | ir.InForce)}
