@@ -18,6 +18,7 @@ class DurableRaftProof(FactsForTheCode):
         *RaftProof.theorems,
         "leaders_have_a_term",
         "unknown_commits_are_later",
+        "commit_terms_are_on_disks",
         "behind_leaders_are_deposed",
         "logs_end_in_reached_terms",
         "leaders_are_recorded",

@@ -90,6 +90,17 @@ class DurableReads(DurableLogs):
         )
 
     @lemma("reads")
+    def commit_terms_are_on_disks(self) -> bool:
+        """A quorum has the term of each commitment, or a later one, on its disks."""
+        return all(
+            is_quorum({v for v in Node if u <= self.disk_term[v]}, Node)
+            for t in Term
+            if self.commit_point[t].index > 0
+            for u in Term
+            if u == self.commit_point[t].term
+        )
+
+    @lemma("reads")
     def behind_leaders_are_deposed(self) -> bool:
         """If a leader may choose a stale index for a read, a quorum has a later term on disk."""
         return not self.reads or all(
