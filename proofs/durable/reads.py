@@ -91,13 +91,13 @@ class DurableReads(DurableLogs):
 
     @lemma("reads")
     def commit_terms_are_on_disks(self) -> bool:
-        """A quorum has the term of each commitment, or a later one, on its disks."""
+        """The disks of a quorum have left every term before that of a commitment."""
         return all(
-            is_quorum({v for v in Node if u <= self.disk_term[v]}, Node)
+            is_quorum({v for v in Node if u < self.disk_term[v]}, Node)
             for t in Term
             if self.commit_point[t].index > 0
             for u in Term
-            if u == self.commit_point[t].term
+            if u < self.commit_point[t].term
         )
 
     @lemma("reads")
