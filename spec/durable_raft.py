@@ -24,6 +24,7 @@ from spec.language import (
     Volatile,
     action,
     action_property,
+    constraint,
     first,
     invariant,
     record,
@@ -59,8 +60,7 @@ class Echo:
 class DurableRaft(DeployedRaft, variant=True):
     """DeployedRaft with writes in flight, withheld messages, and crashes that tear a write."""
 
-    default_scope = Scope(node=2, term=1, index=1, value=1, round=1)
-    default_reductions = frozenset({"symmetry"})
+    default_scope = Scope(node=2, term=2, index=1, value=1, round=1)
     leaves_out = "membership changes, leases"
     dropped_switches = ("members", "leases")
     # These steps stand for a disk in DeployedRaft. The write and `restart` replace them.
@@ -141,24 +141,28 @@ class DurableRaft(DeployedRaft, variant=True):
     def handle_request_vote(self, n: Node, m: RequestVote) -> None:
         """Only a released request arrives."""
         super().handle_request_vote(n, m)
+        # A crash could take back the log for which the candidate gets its votes.
         require(m in self.released_requests, rule="a request for votes waits for the write")
 
     @action
     def handle_vote_reply(self, n: Node, m: VoteReply) -> None:
         """Only a released vote arrives."""
         super().handle_vote_reply(n, m)
+        # A node that loses its vote in a crash could vote again in the same term.
         require(m in self.released_votes, rule="a vote waits for the write")
 
     @action
     def handle_append_reply(self, n: Node, m: AppendReply) -> None:
         """Only a released acknowledgement arrives."""
         super().handle_append_reply(n, m)
+        # A follower that loses an entry in a crash could vote for a log without it.
         require(m in self.released_acks, rule="an acknowledgement waits for the write")
 
     @action
     def become_leader(self, n: Node) -> None:
         """A leader sends without waiting, so it must never begin its term again."""
         super().become_leader(n)
+        # A node that is a quorum by itself wins without a released request.
         require(self.disk_term[n] == self.current_term[n], rule="a leader's term is on disk")
         if self.reads:
             self.sent_round[n] = Round(0)
@@ -167,6 +171,7 @@ class DurableRaft(DeployedRaft, variant=True):
     def advance_commit(self, n: Node, i: Index) -> None:
         """If a commit needs the leader's own copy, that copy is on its disk."""
         super().advance_commit(n, i)
+        # A crash could leave a committed entry on fewer disks than a quorum.
         require(
             self.counted[n] < i or self.is_on_disk(n, i),
             rule="a leader counts only its written copy",
@@ -216,10 +221,13 @@ class DurableRaft(DeployedRaft, variant=True):
 
         This is also a truncation alone, the writing of a received snapshot, and a compaction.
         """
+        # Back in an earlier term, the node would let an old leader replace what it has written.
         require(self.disk_term[n] == self.ready_term[n], rule="the hard state is written first")
+        # A crash may tear the write, and would then lose entries that were acknowledged.
         require(self.written[n] <= last, rule="a write leaves unchanged entries alone")
         require(last <= self.ready_log[n].last)
         require(self.snapshot_index[n] <= snapshot and snapshot <= last)
+        # After a restart, the node takes all entries of its snapshot for committed.
         require(snapshot <= self.ready_commit[n], rule="a snapshot is of entries handed out")
         self.disk_log[n] = Seq.empty(Index)
         self.disk_log[n] = self.disk_log[n].extend(self.ready_log[n].window(Index(0), last))
@@ -229,10 +237,12 @@ class DurableRaft(DeployedRaft, variant=True):
     @action("{n} ends its write, and releases messages")
     def finish_write(self, n: Node) -> None:
         """The disk has the whole Ready, so its messages leave."""
+        # The released votes promise this term and this vote.
         require(
             self.disk_term[n] == self.ready_term[n] and self.disk_vote[n] == self.ready_vote[n],
             rule="a write ends with the hard state on disk",
         )
+        # The released acknowledgements promise these entries.
         require(self.disk_log[n] == self.ready_log[n], rule="a write ends with the log on disk")
         self.written[n] = self.ready_log[n].last
         self.released_requests |= {m for m in self.ready_requests if m.candidate == n}
@@ -333,6 +343,14 @@ class DurableRaft(DeployedRaft, variant=True):
         return all(self.is_committed(self.disk_log[n], self.snapshot_index[n]) for n in Node)
 
     @witness
+    def a_conflicting_suffix_is_truncated(self, after: DurableRaft) -> bool:
+        """A follower replaces an entry of its last Ready. What a crash loses does not count."""
+        return any(
+            after.unchanged[n] < self.unchanged[n] and after.log[n] != after.ready_log[n]
+            for n in Node
+        )
+
+    @witness
     def a_server_recalls_its_snapshot(self, after: DurableRaft) -> bool:
         """A leader crashes, and starts from its snapshot."""
         return any(
@@ -345,6 +363,87 @@ class DurableRaft(DeployedRaft, variant=True):
     def a_crash_loses_a_vote(self, after: DurableRaft) -> bool:
         """A vote in a Ready never leaves."""
         return any(m not in after.vote_replies for m in self.ready_votes)
+
+    # --- Bounds on a search. Each may hide violations, and is in force only where it is named.
+
+    @constraint
+    def one_write_at_a_time(self) -> bool:
+        """No node begins a write before that of another node has ended."""
+        return all(n == p for n in Node if self.is_writing(n) for p in Node if self.is_writing(p))
+
+    @constraint
+    def one_node_runs_ahead(self) -> bool:
+        """At most one node has something that a crash would lose."""
+        return all(n == p for n in Node if self.runs_ahead(n) for p in Node if self.runs_ahead(p))
+
+    @constraint
+    def no_refusals(self) -> bool:
+        """No node denies a vote or refuses an AppendEntries."""
+        return all(m.vote_granted for m in self.vote_replies) and all(
+            m.success for m in self.append_replies
+        )
+
+    @constraint
+    def no_snapshots(self) -> bool:
+        """No node writes a snapshot."""
+        return all(self.snapshot_index[n] == 0 for n in Node)
+
+    @constraint
+    def one_follower_per_term(self) -> bool:
+        """In each term at most one node answers AppendEntries."""
+        return all(
+            x.follower == y.follower
+            for x in self.append_replies
+            for y in self.append_replies
+            if x.term == y.term
+        )
+
+    @constraint
+    def one_request_per_term(self) -> bool:
+        """A leader makes only one AppendEntries, which may arrive many times."""
+        return all(
+            x == y for x in self.append_requests for y in self.append_requests if x.term == y.term
+        )
+
+    @constraint
+    def first_leader_is_cut_off(self) -> bool:
+        """No node has answered an AppendEntries of term 1."""
+        return all(m.term > 1 for m in self.append_replies)
+
+    @constraint
+    def one_probe(self) -> bool:
+        """There is at most one probe, and at most one echo."""
+        return not self.reads or (
+            all(x == y for x in self.probes for y in self.probes)
+            and all(x == y for x in self.echoes for y in self.echoes)
+        )
+
+    @constraint
+    def only_stale_reads(self) -> bool:
+        """A read arrives only at a leader whose index for it misses a committed entry."""
+        return not self.reads or all(self.read_is_behind[n] for n in Node if self.reading[n])
+
+    def is_writing(self, n: Node) -> bool:
+        """Whether node n has a Ready that is not yet on its disk, or not yet released."""
+        return (
+            self.ready_term[n] != self.disk_term[n]
+            or self.ready_vote[n] != self.disk_vote[n]
+            or self.ready_log[n] != self.disk_log[n]
+            or self.written[n] != self.ready_log[n].last
+            or any(m.candidate == n for m in self.ready_requests if m not in self.released_requests)
+            or any(m.voter == n for m in self.ready_votes if m not in self.released_votes)
+            or any(m.follower == n for m in self.ready_acks if m not in self.released_acks)
+        )
+
+    def runs_ahead(self, n: Node) -> bool:
+        """Whether the memory of node n has more than its last Ready, or that is being written."""
+        return (
+            self.is_writing(n)
+            or self.current_term[n] != self.ready_term[n]
+            or self.voted_for[n] != self.ready_vote[n]
+            or self.log[n] != self.ready_log[n]
+            or any(m.follower == n for m in self.append_replies if m not in self.ready_acks)
+        )
 
     # --- Parts of the steps
 

@@ -25,12 +25,12 @@ from spec.language import IonianError, Protocol, Rung, Scope, ir
 from spec.language.context import QuorumSystem
 from spec.language.switches import switches_for
 from spec.language.values import rule_id
-from spec.quorums import explicit
+from spec.quorums import explicit, weighted
 
 
 @dataclass(frozen=True)
 class Experiment:
-    """A rule to remove, and the scope of the search. With `quorums`, a quorum system replaces majorities instead.
+    """A rule to remove, and the scope of the search. With `quorums`, a quorum system replaces majorities.
 
     `properties` limits the check if removing the rule violates a less important property first.
     """
@@ -158,6 +158,90 @@ def _deployed() -> tuple[Experiment, ...]:
 
 EXPERIMENTS |= dict.fromkeys(("DeployedRaft", "AnyRaft"), _deployed())
 
+_WRITES = ("begin_write", "write_hard_state", "finish_write")
+_VOTES = ("timeout", "handle_request_vote", "handle_vote_reply", "become_leader", *_WRITES)
+_LEADS = (*_VOTES, "client_request", "write_log", "advance_commit")
+_COPIES = (*_LEADS, "append_entries", "handle_append_entries", "handle_append_reply")
+_CALM = ("one_candidate_per_term", "elections_are_won", "one_vote_for_a_candidate", "no_refusals")
+_IN_TURN = (*_CALM, "one_node_runs_ahead")
+_FEW = ("no_snapshots", "no_heartbeats_of_new_leaders", "one_request_per_term")
+_DIRECT = (*_IN_TURN, *_FEW, "one_follower_per_term")
+_CUT_OFF = (*_IN_TURN, "first_leader_is_cut_off")
+_DISKS = _TWO_TERMS.replace(round=1)
+
+
+def _figure_2_on_disks() -> tuple[Experiment, ...]:
+    """The experiments of DurableRaft for the rules of Figure 2. No node crashes."""
+    one_term, four_terms = _DISKS.replace(term=1), _DISKS.replace(term=4)
+    rows = (
+        ("vote once per term", one_term, ("one_node_runs_ahead",), _VOTES),
+        ("leader needs a majority of votes", one_term.replace(node=2), (), _VOTES),
+        ("ignore stale-term messages", _DISKS, (*_IN_TURN, *_FEW), _COPIES),
+        ("candidate's log must be up to date", _DISKS, _DIRECT, _COPIES),
+        ("commit needs a majority", _DISKS, _DIRECT, _COPIES),
+        ("AppendEntries consistency check", _DISKS, _CUT_OFF, _COPIES),
+        ("truncate on conflict", _DISKS, _CUT_OFF, _COPIES),
+        ("clamp the leader's commit index", _DISKS, _CUT_OFF, _COPIES),
+        (
+            "commit only entries of the current term",
+            four_terms,
+            (*_DIRECT, "only_earlier_entries_are_sent"),
+            (*_COPIES, "choose_next_index"),
+        ),
+    )
+    return tuple(Experiment(rule, size, bounds, actions=some) for rule, size, bounds, some in rows)
+
+
+def _disks() -> tuple[Experiment, ...]:
+    """The experiments of DurableRaft for the rules of a write. Each run has a crash."""
+    one_term = _DISKS.replace(term=1)
+    two_ahead = (*_CALM, *_FEW, "one_write_at_a_time")
+    with_snapshots = (*_CUT_OFF, "no_heartbeats_of_new_leaders")
+    rows = (
+        ("a vote waits for the write", one_term, (), _VOTES),
+        ("a request for votes waits for the write", _DISKS, two_ahead, _COPIES),
+        ("an acknowledgement waits for the write", _DISKS, _DIRECT, _COPIES),
+        ("a leader counts only its written copy", _DISKS, two_ahead, _COPIES),
+        ("the hard state is written first", _DISKS, with_snapshots, _COPIES),
+        ("a write leaves unchanged entries alone", _DISKS, _DIRECT, _COPIES),
+        ("a snapshot is of entries handed out", one_term.replace(node=1), (), _LEADS),
+        ("a write ends with the hard state on disk", one_term, (), _VOTES),
+        ("a write ends with the log on disk", _DISKS, _DIRECT, _COPIES),
+    )
+    found = [
+        Experiment(rule, scope, bounds, actions=(*some, "restart"))
+        for rule, scope, bounds, some in rows
+    ]
+    # A candidate that needs another node's vote has written its term before it asks. So this
+    # rule matters only where one node is a quorum.
+    alone = Experiment(
+        "a leader's term is on disk",
+        one_term.replace(node=2, value=2),
+        quorums={"node": weighted((1, 0))},
+        actions=(*_COPIES, "restart"),
+    )
+    return (*found, alone)
+
+
+def _reads_on_disks() -> tuple[Experiment, ...]:
+    """The experiments of DurableRaft for the rules of ReadIndex."""
+    reads = ("begin_read", "confirm_read", "answer_read")
+    probes = (*_COPIES, *reads, "send_probe", "answer_probe")
+    three = _DISKS.replace(index=2, reads=1)
+    one = three.replace(node=1)
+    deposed = (*_DIRECT, "first_leader_is_cut_off", "one_probe", "only_stale_reads")
+    rows = (
+        ("read at the commit index or later", one.replace(term=1), (), (*_LEADS, *reads)),
+        ("read at an entry of the term", one.replace(index=1), (), (*_LEADS, *reads, "restart")),
+        ("a read needs a majority", three, deposed, (*_COPIES, *reads)),
+        ("confirm no earlier term", three, deposed, probes),
+        ("a read needs echoes of a later round", three, deposed, probes),
+    )
+    return tuple(Experiment(rule, size, bounds, actions=some) for rule, size, bounds, some in rows)
+
+
+EXPERIMENTS["DurableRaft"] = (*_figure_2_on_disks(), *_disks(), *_reads_on_disks())
+
 
 def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
     """The experiments of a shipped protocol. For other protocols: each rule, at its rung or the default scope. Raises IonianError if there are no rules."""
@@ -192,7 +276,9 @@ def run_experiment(
 
     The scopes have few values, which keeps the searches small. The counterexample has a new value for each free choice.
     """
-    removed = () if experiment.quorums else (experiment.rule,)
+    # "quorums intersect" is an assumption, and only the quorum system takes it away.
+    is_assumption = experiment.quorums and rule_id(experiment.rule) not in dict(protocol.ir.rules)
+    removed = () if is_assumption else (experiment.rule,)
     broken = protocol(experiment.scope, without=removed, quorums=experiment.quorums)
     searched = with_actions(broken, experiment.actions) if experiment.actions else broken
     search = partial(check, searched, engine=engine, workers=workers, constraints=experiment.constraints, progress=progress)

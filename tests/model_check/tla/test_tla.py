@@ -50,7 +50,7 @@ def quick(entry: Entry) -> bool:
 QUICK_ENTRIES = [e for e in entries() if quick(e)]
 OTHER_ENTRIES = [e for e in entries() if not quick(e)]
 
-LENGTHY = ("etcd-raft", "deployed-raft", "any-raft")
+LENGTHY = ("etcd-raft", "deployed-raft", "any-raft", "durable-raft")
 
 
 @pytest.mark.parametrize("name", SHIPPED)
@@ -145,13 +145,13 @@ def test_the_larger_ones_are_those_of_tlc(entry):
 
 
 def rules_in_force(protocol):
-    """TLC has not seen any-raft, nor the parts that a switch turns on."""
+    """TLC has not seen any-raft and durable-raft, nor the parts that a switch turns on."""
     if not protocol.ir.switches:
         return {rule for rule, _ in protocol.ir.rules}
     return {node.rule for node in ir.walk_all(protocol.ir.actions) if getattr(node, "rule", "")}
 
 
-@pytest.mark.parametrize("name", [name for name in SHIPPED if name != "any-raft"])
+@pytest.mark.parametrize("name", [n for n in SHIPPED if n not in ("any-raft", "durable-raft")])
 def test_tlc_has_judged_every_rule(name):
     """At one scope at least, and the whole protocol at two; each of its refinement mappings, too."""
     judged = [e for e in entries() if e.spec == name]

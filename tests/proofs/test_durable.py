@@ -1,0 +1,107 @@
+"""The proof of DurableRaft: it is about the spec itself, needs its rules, and serves the code."""
+
+from functools import partial
+from types import FunctionType
+
+import pytest
+import z3
+
+from model_check.prove.ledger import read_ledger, redundant
+from model_check.prove.obligations import Obligation, obligations_of, untouched
+from model_check.prove.proof import Selection, prove
+from model_check.prove.prover import Limits, Prover
+from proofs import find_proof
+from proofs.durable_raft import DurableRaftProof
+from spec.durable_raft import DurableRaft
+from spec.language import ir
+from spec.language.errors import ForbiddenByRule
+from spec.raft import Node
+from tests.spec.durable_play import PREVENTED, Play
+
+FACTS = [p for p in DurableRaftProof.ir.properties if p.topic == "for the code"]
+LOAD = partial(find_proof, "durable-raft")
+
+
+def test_the_proof_adds_only_history_and_lemmas():
+    """The parser sees to it that an action of a class that is not a variant only adds history."""
+    proof, spec = DurableRaftProof, DurableRaft
+    added = [cls for cls in proof.__mro__ if cls not in spec.__mro__]
+    assert proof.__mro__ == (*added, *spec.__mro__)
+    assert not any(cls.is_variant for cls in added)
+    assert {v.kind for v in proof.ir.variables if v not in spec.ir.variables} == {"history"}
+    assert [a.name for a in proof.ir.actions] == [a.name for a in spec.ir.actions]
+    steps = {"init", *(a.name for a in spec.ir.actions)}
+    methods = {name for c in added for name, f in vars(c).items() if isinstance(f, FunctionType)}
+    assert methods & set(dir(spec)) <= steps
+    assert set(obligations_of(proof)) - untouched(proof) <= read_ledger(proof).keys()
+
+
+def test_only_the_facts_for_the_code_have_no_use_in_the_proof():
+    unused = set(redundant(DurableRaftProof, read_ledger(DurableRaftProof)))
+    assert unused <= {fact.name for fact in FACTS} <= set(DurableRaftProof.theorems)
+
+
+@pytest.mark.parametrize("fact", FACTS, ids=lambda fact: fact.name)
+def test_a_fact_for_the_code_has_the_form_that_its_proof_can_use(fact):
+    nodes = list(ir.walk(fact.body))
+    own = {variable.name for variable in DurableRaft.ir.variables}
+    assert {node.variable for node in nodes if isinstance(node, ir.Read)} <= own
+    assert {node.operator for node in nodes if isinstance(node, ir.Quantifier)} == {"all"}
+    domains = [node.domain for node in nodes if isinstance(node, ir.Binder)]
+    assert sum(isinstance(domain, ir.IndexDomain) for domain in domains) <= 1
+    others = [d for d in domains if not isinstance(d, ir.IndexDomain | ir.SetDomain)]
+    assert all(isinstance(d, ir.SortDomain) and d.type.cls is Node for d in others)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("rule", ["the hard state is written first", "confirm no earlier term"])
+def test_the_lemmas_hold_in_a_run_with_crashes_or_a_deposed_reader(rule):
+    play = Play(DurableRaftProof)
+    with pytest.raises(ForbiddenByRule):
+        PREVENTED[rule][0](play)
+    assert play.state.committed.last > 0
+    assert play.violated == set()
+
+
+NEEDED_BY = {
+    "a vote waits for the write": ("handle_vote_reply", "counted_votes_are_on_disk"),
+    "a request for votes waits": ("handle_request_vote", "candidates_of_others_are_on_disk"),
+    "an acknowledgement waits for the write": ("handle_append_reply", "matches_are_on_disk"),
+    "a leader's term is on disk": ("become_leader", "leaders_are_on_disk"),
+    "a leader counts only its written copy": ("advance_commit", "commit_points_are_on_disks"),
+    "the hard state is written first": ("write_log", "copies_know_commit_points"),
+    "a write leaves unchanged entries alone": ("write_log", "choosable_stays_on_disks"),
+    "a snapshot is of entries handed out": ("write_log", "snapshots_follow_commits"),
+    "a write ends with the hard state on disk": ("finish_write", "votes_wait"),
+    "a write ends with the log on disk": ("finish_write", "choosable_stays_on_disks"),
+    "read at the commit index or later": ("begin_read", "stale_reads_have_lost_a_quorum"),
+    "read at an entry of the term": ("begin_read", "stale_reads_have_lost_a_quorum"),
+    "confirm no earlier term": ("answer_probe", "departed_nodes_confirm_nothing"),
+    "a read needs echoes of a later round": ("confirm_read", "departed_nodes_confirm_nothing"),
+    "a read needs a majority": ("answer_read", "no_stale_read"),
+}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("rule", NEEDED_BY)
+def test_the_proof_needs_a_rule(rule):
+    prover = Prover(DurableRaftProof, frozenset({DurableRaft.rule_named(rule)}), Limits())
+    obligation = Obligation(*NEEDED_BY[rule])
+    supports = read_ledger(DurableRaftProof)[obligation].support
+    paths = zip(prover.encoding.queries(obligation), supports, strict=True)
+    assert any(prover.check(query, support, 5) == z3.sat for query, support in paths)
+
+
+@pytest.mark.slow
+def test_the_proof_fails_without_a_rule():
+    rule = "a snapshot is of entries handed out"
+    action, lemma = NEEDED_BY[rule]
+    found = prove(LOAD, selection=Selection((lemma,), (action,)), without=(rule,), jobs=1)
+    assert found.verdict == "not_proved"
+
+
+@pytest.mark.slow
+def test_the_whole_proof():
+    found = prove(LOAD, jobs=1)
+    assert (found.verdict, found.to_json()["switches"]) == ("proved", ["reads"])
+    assert {fact.name for fact in FACTS} < {outcome.obligation.lemma for outcome in found.outcomes}

@@ -1,0 +1,139 @@
+"""DurableRaft: its counts, its witnesses, what it leaves out, and what each rule prevents."""
+
+import pytest
+
+from ionian.cli.main import run
+from model_check.behaviour.trace import first_wrong_step
+from model_check.explore.check import check
+from model_check.explore.rule_removal import EXPERIMENTS, run_experiment
+from spec.deployed_raft import DeployedRaft
+from spec.durable_raft import DurableRaft, Round
+from spec.language import Scope, ScopeError
+from spec.language.errors import ForbiddenByRule
+from spec.replicated_log import Value
+from tests.spec.durable_play import ONE, PREVENTED, TWO, A, B, C, Play, term_is_led_twice
+
+ONE_TERM = DurableRaft.default_scope.replace(term=1)
+BY_RULE = {experiment.rule: experiment for experiment in EXPERIMENTS["DurableRaft"]}
+
+
+@pytest.mark.parametrize("rule", PREVENTED)
+def test_a_rule_refuses_a_run_that_would_violate_a_property(rule):
+    steps, violated = PREVENTED[rule]
+    alone = steps is term_is_led_twice
+    careful = Play(DurableRaft, alone=alone)
+    with pytest.raises(ForbiddenByRule):
+        steps(careful)
+    assert careful.violated == set()
+    careless = Play(DurableRaft, without=(rule,), alone=alone)
+    steps(careless)
+    assert violated in careless.violated
+
+
+def test_a_read_needs_a_round_that_began_after_it():
+    play = Play(DurableRaft)
+    play.replicate(A, B, 1, A, B)
+    play.probe(A, B, 1)
+    play.take("begin_read", A, ONE)
+    # An old round again must neither confirm the read nor lower the leader's count.
+    play.probe(A, B, 0)
+    assert play.state.sent_round[A] == 1
+    with pytest.raises(ForbiddenByRule):
+        play.take("confirm_read", A, B)
+    play.probe(A, B, 2)
+    play.take("restart", B)
+    play.answer(A, A, B)
+    assert (play.violated, "a_read_is_confirmed" in play.reached) == (set(), True)
+
+
+def test_a_new_leader_counts_its_rounds_from_the_start():
+    play = Play(DurableRaft)
+    play.elect(A, B, 1)
+    play.take("send_probe", A, Round(2))
+    play.take("abdicate", A)
+    play.elect(A, B, 2)
+    assert play.state.sent_round[A] == 0
+
+
+def test_the_witnesses_that_need_more_than_the_default_scope():
+    play = Play(DurableRaft)
+    play.replicate(A, B, 1, B)
+    play.take("restart", A)
+    assert "a_conflicting_suffix_is_truncated" not in play.reached
+    play.elect(A, C, 2)
+    play.take("client_request", A, Value(1))
+    play.send(A, B)
+    assert "a_conflicting_suffix_is_truncated" in play.reached
+    play.elect(B, C, 3)
+    play.take("choose_next_index", B, C, ONE)
+    play.append(B, C, B, C)
+    play.commit(B, C)
+    play.take("advance_commit", B, TWO)
+    assert "an_entry_of_an_earlier_term_is_committed" in play.reached
+    assert play.violated == set()
+
+
+@pytest.mark.parametrize("switch", ["members", "leases"])
+def test_members_and_leases_are_refused(switch, capsys):
+    with pytest.raises(ScopeError, match=f"DurableRaft does not cover `{switch}`"):
+        DurableRaft(ONE_TERM.replace(**{switch: 1}))
+    assert run(["check", "durable-raft", f"--{switch}", "1"]) == 2
+    assert f"unknown option --{switch}" in capsys.readouterr().err
+
+
+def test_without_reads_a_state_has_no_rounds():
+    on, off = DurableRaft(ONE_TERM.replace(reads=1)), DurableRaft(ONE_TERM)
+    added = {v.name for v in on.ir.variables} - {v.name for v in off.ir.variables}
+    assert added >= {"probes", "echoes", "sent_round", "awaited_round"}
+
+
+def test_every_rule_has_an_experiment_and_every_new_one_a_run():
+    rules = {written for _, written in DurableRaft.ir.rules}
+    assert set(BY_RULE) == rules
+    assert set(PREVENTED) >= rules - {written for _, written in DeployedRaft.ir.rules}
+
+
+@pytest.mark.slow
+def test_the_engines_count_the_same_states():
+    protocol = DurableRaft(Scope(node=1, term=1, index=1, value=1, round=1, reads=1))
+    found = [check(protocol, engine=name, max_depth=10) for name in ("native", "interpreter")]
+    assert [(result.verdict, result.distinct_states) for result in found] == [("holds", 473)] * 2
+
+
+@pytest.mark.slow
+def test_one_term():
+    result = check(DurableRaft(ONE_TERM), symmetry=True)
+    assert (result.verdict, result.distinct_states, result.depth) == ("holds", 6220, 36)
+
+
+@pytest.mark.long
+def test_the_default_scope():
+    result = check(DurableRaft(), symmetry=True, eager=True, cover=True)
+    assert (result.verdict, result.distinct_states) == ("holds", 1_204_233)
+    assert {name for name, depth in result.witnesses.items() if depth is None} == {
+        "a_conflicting_suffix_is_truncated",
+        "an_entry_of_an_earlier_term_is_committed",
+    }
+
+
+@pytest.mark.long
+def test_one_term_with_reads():
+    result = check(DurableRaft(ONE_TERM.replace(reads=1)), symmetry=True)
+    assert (result.verdict, result.distinct_states) == ("holds", 885_460)
+    assert result.witnesses["a_read_is_confirmed"] is not None
+
+
+QUICK = ("a vote waits for the write", "a leader's term is on disk", "a read needs a majority")
+
+
+@pytest.mark.parametrize(
+    "rule",
+    [pytest.param(r, marks=pytest.mark.slow if r in QUICK else pytest.mark.long) for r in BY_RULE],
+)
+def test_a_search_shows_that_a_rule_is_necessary(rule):
+    experiment = BY_RULE[rule]
+    result = run_experiment(DurableRaft, experiment).result
+    assert result.verdict == "violated"
+    assert (result.property == "no_stale_read") == ("reads" in experiment.scope.sizes)
+    whole = DurableRaft(result.trace.origin.scope, quorums=experiment.quorums)
+    assert first_wrong_step(whole, result.trace) != ""
