@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache
+from typing import Protocol
 
 from conformance.judging.checker import WrongEvent
 from conformance.judging.describe import describe_members
-from impl.raft import Entries, members_in, messages
+from impl.raft import Entries, Snapshot, members_in, messages
 from spec.language import Window
 from spec.raft import AppendEntries, AppendReply, Node, RequestVote, VoteReply
 from spec.replicated_log import Entry, Index, Term, Value
@@ -15,6 +16,48 @@ from spec.replicated_log import Entry, Index, Term, Value
 SpecMessage = RequestVote | VoteReply | AppendEntries | AppendReply
 Translated = tuple[str, SpecMessage] | None
 """A message of the spec and the variable that holds it. None for a message that the spec does not have, and for refusals: they tell only a term."""
+
+
+class Names(Protocol):
+    """The spec's values for those of the code. Random runs have plain ones, the proof symbolic ones."""
+
+    def term(self, term: int, /) -> Term:
+        """A term."""
+
+    def index(self, index: int, /) -> Index:
+        """An index."""
+
+    def node(self, number: int) -> Node:
+        """A node."""
+
+    def window(self, after: int, run: Entries) -> Window[Index, Entry]:
+        """The entries of an AppendEntries."""
+
+    def snapshot(self, snapshot: Snapshot) -> Window[Index, Entry]:
+        """The entries that a snapshot stands for."""
+
+
+def spec_message(m: messages.Message, names: Names) -> Translated:
+    """A message in the spec. There, a snapshot is an AppendEntries from the first entry on."""
+    term, sender, index = names.term(m.term), names.node(m.sender), names.index
+    if isinstance(m, messages.AppendEntries):
+        previous = index(m.prev_log_index), names.term(m.prev_log_term)
+        entries = names.window(m.prev_log_index, m.entries)
+        commit = index(m.leader_commit)
+        return "append_requests", AppendEntries(term, sender, *previous, entries, commit)
+    if isinstance(m, messages.AppendReply) and m.success:
+        return "append_replies", AppendReply(term, sender, True, index(m.match_index))
+    if isinstance(m, messages.RequestVote) and not m.pre_vote:
+        last = index(m.last_log_index), names.term(m.last_log_term)
+        return "vote_requests", RequestVote(term, sender, *last)
+    if isinstance(m, messages.VoteReply) and not m.pre_vote and m.vote_granted:
+        return "vote_replies", VoteReply(term, sender, names.node(m.receiver), True)
+    if isinstance(m, messages.InstallSnapshot):
+        previous = index(0), names.term(0)
+        entries = names.snapshot(m.snapshot)
+        commit = index(m.snapshot.last_index)
+        return "append_requests", AppendEntries(term, sender, *previous, entries, commit)
+    return None
 
 
 class Translation:
@@ -54,7 +97,7 @@ class Translation:
         found = self._messages.get(id(message))
         if found is None:
             # The message is kept, so that no other message can get its id.
-            found = self._messages[id(message)] = message, self._translated(message)
+            found = self._messages[id(message)] = message, spec_message(message, self)
         return found[1]
 
     def read_as(self, message: messages.Message, stronger: SpecMessage) -> None:
@@ -67,23 +110,20 @@ class Translation:
         """All messages that the spec has, too."""
         return [translated for m in sent if (translated := self.translate(m)) is not None]
 
-    def _translated(self, m: messages.Message) -> Translated:
-        match m:
-            case messages.AppendEntries(term=term, sender=sender, entries=entries, prev_log_index=prev):
-                window = Window(Index, prev, self.entries(entries))
-                translated = AppendEntries(Term(term), Node(sender - 1), Index(prev), Term(m.prev_log_term), window, Index(m.leader_commit))
-                return "append_requests", translated
-            case messages.AppendReply(success=True):
-                return "append_replies", AppendReply(Term(m.term), Node(m.sender - 1), True, Index(m.match_index))
-            case messages.RequestVote(pre_vote=False):
-                return "vote_requests", RequestVote(Term(m.term), Node(m.sender - 1), Index(m.last_log_index), Term(m.last_log_term))
-            case messages.VoteReply(pre_vote=False, vote_granted=True):
-                return "vote_replies", VoteReply(Term(m.term), Node(m.sender - 1), Node(m.receiver - 1), True)
-            case messages.InstallSnapshot(snapshot=snapshot):
-                window = Window(Index, 0, self.prefix(snapshot.last_index, snapshot.last_term))
-                return "append_requests", AppendEntries(Term(m.term), Node(m.sender - 1), Index(0), Term(0), window, Index(snapshot.last_index))
-            case _:
-                return None
+    term = Term
+    index = Index
+
+    def node(self, number: int) -> Node:
+        """A node."""
+        return Node(number - 1)
+
+    def window(self, after: int, run: Entries) -> Window[Index, Entry]:
+        """The entries of an AppendEntries."""
+        return Window(Index, after, self.entries(run))
+
+    def snapshot(self, snapshot: Snapshot) -> Window[Index, Entry]:
+        """The entries that a snapshot stands for."""
+        return Window(Index, 0, self.prefix(snapshot.last_index, snapshot.last_term))
 
     def prefix(self, last_index: int, last_term: int) -> tuple[Entry, ...]:
         """The entries that a snapshot replaces. The last one has the term that the snapshot gives."""

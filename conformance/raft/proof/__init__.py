@@ -1,0 +1,11 @@
+"""The proof that each call of `impl/raft` is some steps of `spec/durable_raft.py`, or none.
+
+`proofs/code.md` has the argument. Each obligation starts from any node that satisfies the
+invariant, makes one call, takes the spec's steps for it, and claims the invariant again.
+
+- `fields.py`: which values each field of a node may hold. `invariant.py`: how the fields relate.
+- `world.py`: a node, its storage and its part of the spec. `arbitrary.py` makes any such world.
+- `obligations.py`: the calls. `arrivals.py`: their messages. `writes.py`: Readys and crashes.
+- `judge.py` finds the spec's steps for a call; `reads.py` those for reads. `rounds.py`: loops.
+- `monitor.py` evaluates the invariant in the random runs of `ionian refine impl raft`.
+"""

@@ -1,0 +1,40 @@
+"""The spec's steps for the watched read: it begins when it arrives, and a quorum confirms it.
+
+A read may arrive twice, because the network duplicates its request. The spec begins it only once
+in a leader's term, and each answer must be right for that beginning.
+"""
+
+from __future__ import annotations
+
+from conformance.raft.proof.world import Variables, World
+from impl.raft import Role
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.signals import Claim
+from model_check.symbolic.values.terms import all_of, greatest, implies, ite, not_
+
+_IS_NOT_BEHIND = Claim(
+    "The index of a read is at least that at which the spec has begun it.",
+    rule="read at the commit index or later",
+)
+
+
+def arrive(w: World, requester: int, context: bytes) -> None:
+    """A read arrives at the node."""
+    if w.has_role(Role.LEADER):
+        begins = all_of(w.watched.is_read(requester, context), not_(w.mine.reading))
+        index = greatest(w.node.commit_index, w.node.term_start)
+        w.spec.take("begin_read", w.me, index, when=begins)
+        w.watched.index = ite(begins, index, w.watched.index)
+
+
+def answer(w: World, requester: int, context: bytes, index: int, when: bool = True) -> None:
+    """Claim that the spec can answer a read now, if it is the watched one."""
+    is_watched = all_of(when, w.watched.is_read(requester, context))
+    # The steps end the read, so a copy takes them: a duplicate may need them again.
+    spec = w.spec.copy()
+    awaited = Variables(spec, w.me).awaited_round
+    spec.take("confirm_read", w.me, w.me, when=is_watched)
+    for p in w.node.followers:
+        spec.take("confirm_read", w.me, p.id, when=all_of(is_watched, p.read_round > awaited))
+    spec.take("answer_read", w.me, when=is_watched)
+    now.run.claim(_IS_NOT_BEHIND, implies(is_watched, w.watched.index <= index))

@@ -1,0 +1,378 @@
+"""What rewritten code may call: its own functions and classes, and the models in this file.
+
+Any other function could tell a symbolic value from a plain one, read a clock, or keep a state.
+"""
+
+from __future__ import annotations
+
+import bisect
+import dataclasses
+import functools
+import itertools
+import operator
+import re
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from model_check.symbolic.paths.inputs import LENGTH
+from model_check.symbolic.values import terms
+from model_check.symbolic.values.choices import resolve, truth, type_of
+from model_check.symbolic.values.lists import Items, List, Range, content_of, is_open, length, sorted_list
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.signals import Undecided
+from model_check.symbolic.values.streams import Stream
+from model_check.symbolic.values.tables import Dict, FrozenSet, Set, Table, members_of
+from model_check.symbolic.values.terms import (
+    HIGH_BYTES,
+    INDEX,
+    Bool,
+    Bytes,
+    Int,
+    Text,
+    all_of,
+    any_of,
+    greatest,
+    is_symbolic,
+    ite,
+    least,
+    not_,
+    number,
+)
+
+_MISSING: Any = object()
+_FEW = 3
+"""A replay has the same sums as its path if its lists are at most so long."""
+_NUMBERS = (int, Int, bool, Bool)
+
+
+def is_plain(value: object) -> bool:
+    """Whether a value is a number, a text or a tuple of such, with no model in it."""
+    if type(value) in (tuple, frozenset):
+        return all(map(is_plain, value))  # type: ignore[call-overload]  # checked above
+    return value is None or type(value) in (int, bool, str, bytes, float, range, type)
+
+
+def _len(value: Any) -> int:
+    value = resolve(value)
+    if type(value) is not Bytes:
+        return length(value)
+    return ite(value == b"", 0, greatest(terms.make(Int, LENGTH, value), 1))
+
+
+def _isinstance(value: object, kinds: Any) -> bool:
+    return issubclass(type_of(value), kinds)
+
+
+def _range(*ends: Any) -> Any:
+    ends = tuple(map(resolve, ends))
+    if not any(map(is_symbolic, ends)):
+        return range(*ends)
+    low, high, step = (0, ends[0], 1) if len(ends) == 1 else (*ends, 1)[:3]
+    if type(step) is not int or not step or not all(type(end) in _NUMBERS for end in ends):
+        raise Undecided("a range needs numbers, and a constant step")
+    return Range(low + 0, high + 0, step)
+
+
+def _extreme(plain: Any, pick: Callable[[int, int], int]) -> Any:
+    def model(*values: Any, **options: Any) -> Any:
+        content = content_of(values[0]) if len(values) == 1 else list(map(resolve, values))
+        if isinstance(content, Items):
+            return _extreme_of_any(content, plain is max, **options)
+        if content and "key" not in options and all(type(v) in (int, Int) for v in content):
+            return functools.reduce(pick, content)
+        return plain(content, **options)
+
+    return model
+
+
+def _extreme_of_any(items: Items[Any], is_max: bool, default: Any = _MISSING, key: Any = None) -> Any:
+    """Any item: that it is the extreme one is only a wish."""
+    if key is not None:
+        raise Undecided("an extreme by a key in a list of any length has no model")
+    if not items.size:
+        if default is _MISSING:
+            raise ValueError("an empty sequence has no extreme")
+        return default
+    found = items.read(number("place of an extreme", 0, items.size - 1))
+    beats = operator.ge if is_max else operator.le
+    _exact_if_short(items, lambda i: beats(found, items.read(i)))
+    return found
+
+
+def _exact_if_short(items: Items[Any], holds: Callable[[int], bool]) -> None:
+    """Wish for what Python would compute, although the model allows more."""
+    each = range(_FEW)
+    now.run.wish(lambda _: [items.size <= _FEW, *[any_of(items.size <= i, holds(i)) for i in each]])
+
+
+def _first_items(items: Items[int], count: int) -> int:
+    return sum(ite(i < items.size, items.read(i), 0) for i in range(count))
+
+
+def _sum(values: Any, start: Any = 0) -> Any:
+    values = resolve(values)
+    if isinstance(values, Table) or (type(values) is Stream and not values.is_open()):
+        cases = values.cases()
+        if all(type(item) in _NUMBERS for _, item in cases):
+            return sum((ite(present, item + 0, 0) for present, item in cases), start)
+        return sum((item for present, item in cases if present), start)
+    content = content_of(values)
+    if isinstance(content, list):
+        return sum(content, start)
+    _demand_numbers(content)
+    is_natural = not now.run.may_be(content.read(INDEX) < 0)
+    total = number("sum") if is_natural else now.run.new("sum", int)
+    now.run.wish(lambda _: [content.size <= _FEW, total == _first_items(content, _FEW)])
+    return start + total
+
+
+def _demand_numbers(items: Items[Any]) -> None:
+    if type(items.read(INDEX)) not in _NUMBERS:
+        raise Undecided("only a sum of numbers has a model")
+
+
+def _accumulate(values: Any) -> Any:
+    content = content_of(values)
+    if isinstance(content, list):
+        return Stream(list(itertools.accumulate(content)))
+    _demand_numbers(content)
+    sums = now.run.function("running sum", int, "running sum")
+    _exact_if_short(content, lambda i: sums(i) == _first_items(content, i + 1))
+    return Stream(List(Items(content.size, sums)))
+
+
+def _count(values: Any, wanted: object) -> Any:
+    content = content_of(values)
+    if isinstance(content, list):
+        return operator.countOf(content, wanted)
+    item = content.read(INDEX)
+    if not isinstance(item, type):
+        raise Undecided("to count in a list of any length has no model")
+    return content.size if item is wanted else 0
+
+
+def _as_stream(values: Any) -> Stream:
+    values = resolve(values)
+    return values if type(values) is Stream else Stream(values)
+
+
+def _any(values: Any) -> bool:
+    stream = _as_stream(values)
+    return bool(stream.find(truth)) if stream.is_open() else any(map(truth, stream))
+
+
+def _all(values: Any) -> bool:
+    stream = _as_stream(values)
+    if stream.is_open():
+        return not stream.find(lambda item: not_(truth(item)))
+    return all(map(truth, stream))
+
+
+def _next(stream: Any, default: Any = _MISSING) -> Any:
+    if type(stream) is not Stream:
+        raise Undecided(f"`next` of a {type(stream).__name__} has no model")
+    found = stream.find(lambda _: True) if stream.is_open() else list(itertools.islice(stream, 1))
+    if found or default is not _MISSING:
+        return found[0] if found else default
+    raise StopIteration
+
+
+def _zip(*sources: Any, strict: bool = False) -> Stream:
+    streams = [_as_stream(source) for source in sources]
+    if not any(stream.is_open() for stream in streams):
+        return Stream(zip(*streams, strict=strict))
+    if not all(stream.is_open() for stream in streams):
+        raise Undecided("to zip a list of any length with a plain one has no model")
+    columns: list[Any] = [stream.take() for stream in streams]
+    if strict and not all_of(*[column.size == columns[0].size for column in columns]):
+        raise Undecided("a strict zip of lists with different lengths has no model")
+    size = functools.reduce(least, [column.size for column in columns])
+    return Stream(List(Items(size, lambda i: tuple(column.read(i) for column in columns))))
+
+
+def _enumerate(values: Any, start: Any = 0) -> Stream:
+    stream = _as_stream(values)
+    if not stream.is_open():
+        return Stream((start + position, item) for position, item in enumerate(stream))
+    items: Any = stream.take()
+    return Stream(List(Items(items.size, lambda i: (start + i, items.read(i)))))
+
+
+def _reversed(values: Any) -> Stream:
+    content = content_of(values)
+    if isinstance(content, list):
+        return Stream(content[::-1])
+    return Stream(List(Items(content.size, lambda i: content.read(content.size - 1 - i))))
+
+
+def _bisect(plain: Any) -> Any:
+    def model(values: Any, wanted: Any, lo: Any = 0, hi: Any = None, *, key: Any = None) -> Any:
+        values = resolve(values)
+        if not is_open(values):
+            return plain(values, wanted, lo, hi, key=key)
+        if hi is not None or is_symbolic(lo) or lo:
+            raise Undecided("a bisection within a part of a list of any length has no model")
+        items: Any = content_of(values)
+        rank = key or (lambda item: item)
+        before = operator.le if plain is bisect.bisect_right else operator.lt
+        # The key and the comparison must not raise for any item.
+        for item in Stream(values).find(lambda item: before(rank(item), wanted) is None):
+            before(rank(item), wanted)
+        place = number("place of a bisection", 0, items.size)
+        if key is None:
+            _exact_if_short(items, lambda i: before(items.read(i), wanted) == (i < place))
+        else:
+            now.run.approximate()
+        return place
+
+    return model
+
+
+def _dict(source: Any = (), /, **named: Any) -> Dict:
+    source = resolve(source)
+    found = source.copy() if type(source) is Dict else Dict({})
+    for key, value in () if type(source) is Dict else source.items() if type(source) is dict else source:
+        found[key] = value
+    for key, value in named.items():
+        found[key] = value
+    return found
+
+
+def _int(value: Any = 0) -> Any:
+    value = resolve(value)
+    return value + 0 if type(value) in _NUMBERS else _natively(int)(value)
+
+
+def _text(plain: Callable[[Any], str]) -> Any:
+    def model(value: Any) -> Any:
+        return plain(value) if is_plain(value) else Text()
+
+    return model
+
+
+def _getattr(thing: object, name: str, default: Any = _MISSING) -> Any:
+    if name.startswith("__"):
+        raise Undecided(f"`.{name}` has no model")
+    thing = resolve(thing)
+    return getattr(thing, name) if default is _MISSING else getattr(thing, name, default)
+
+
+def _setattr(thing: object, name: str, value: object) -> None:
+    thing = resolve(thing)
+    now.path.writes.field(thing, name)
+    setattr(thing, name, value)
+
+
+def _set_frozen(thing: object, name: str, value: object) -> None:
+    now.path.writes.field(thing, name)
+    object.__setattr__(thing, name, value)
+
+
+def _natively(function: Callable[..., Any]) -> Callable[..., Any]:
+    """A function of Python that has no effect. Its arguments must be plain."""
+
+    def call(*arguments: Any) -> Any:
+        given = [tuple(a) if type(a) in (List, Stream) else resolve(a) for a in arguments]
+        if not all(map(is_plain, given)):
+            raise Undecided(f"`{function.__name__}` of a symbolic value has no model")
+        return modelled(function(*given))
+
+    return call
+
+
+def modelled(value: Any) -> Any:
+    """A model in the place of a new list, set or dict, so that each change of it is seen."""
+    if type(value) is list:
+        return List(value)
+    if type(value) is set:
+        return Set(dict.fromkeys(value, True))
+    return _dict(value) if type(value) is dict else value
+
+
+def _match(pattern: re.Pattern[bytes], method: Any) -> Callable[[Any], Any]:
+    def call(data: Any) -> Any:
+        text = pattern.pattern
+        is_reserved = text[:2] == HIGH_BYTES and text[2:3] not in b"?*{" and b"|" not in text
+        return None if is_reserved and type(resolve(data)) is Bytes else _natively(method)(data)
+
+    return call
+
+
+_READERS = {"get", "keys", "values", "items", "index", "count"}
+
+
+def built_in_method(method: Any) -> Callable[..., Any] | None:
+    """The model of a method of a plain object. None if it has none."""
+    owner, name = method.__self__, method.__name__
+    if isinstance(owner, re.Pattern) and name in ("match", "fullmatch"):
+        return _match(owner, method)
+    if type(owner) in (str, bytes, int, frozenset):
+        return _natively(method)
+    if (type(owner) in (dict, list) or isinstance(owner, tuple)) and name in _READERS:
+        return method  # type: ignore[no-any-return]  # they compare and hash as the code would
+    if isinstance(owner, BaseException) and name == "__init__":
+        return method  # type: ignore[no-any-return]  # it only keeps its arguments
+    if owner is dict and name == "fromkeys":
+        return lambda keys, value=None: _dict((key, value) for key in keys)
+    return None
+
+
+def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
+    """The model of each built-in function, by its id. `callee` models the functions given to it."""
+
+    def with_key(model: Callable[..., Any]) -> Callable[..., Any]:
+        def call(*arguments: Any, key: Any = None, **options: Any) -> Any:
+            return model(*arguments, **options, **({} if key is None else {"key": callee(key)}))
+
+        return call
+
+    def replace(thing: Any, /, **changes: Any) -> Any:
+        thing = resolve(thing)
+        kept = {f.name: getattr(thing, f.name) for f in dataclasses.fields(thing) if f.init}
+        return callee(type(thing))(**kept | changes)
+
+    def map_(function: Any, first: Iterable[Any], *more: Iterable[Any]) -> Stream:
+        model = callee(function)
+        return Stream(_zip(first, *more), lambda xs: model(*xs)) if more else Stream(first, model)
+
+    found: list[tuple[object, Callable[..., Any]]] = [
+        (len, _len),
+        (type, type_of),
+        (isinstance, _isinstance),
+        (bool, lambda value=False: truth(value)),
+        (int, _int),
+        (abs, lambda value: abs(resolve(value))),
+        (str, _text(str)),
+        (repr, _text(repr)),
+        (bytes, _natively(bytes)),
+        (range, _range),
+        (min, with_key(_extreme(min, least))),
+        (max, with_key(_extreme(max, greatest))),
+        (sorted, with_key(sorted_list)),
+        (sum, _sum),
+        (any, _any),
+        (all, _all),
+        (iter, _as_stream),
+        (next, _next),
+        (map, map_),
+        (filter, lambda keep, values: Stream(values, None, truth if keep is None else callee(keep))),
+        (zip, _zip),
+        (enumerate, _enumerate),
+        (reversed, _reversed),
+        (tuple, lambda values=(): tuple(item for item in resolve(values))),
+        (list, lambda values=(): List(content_of(values))),
+        (set, lambda values=(): Set(members_of(values))),
+        (frozenset, lambda values=(): FrozenSet(members_of(values))),
+        (dict, _dict),
+        (getattr, _getattr),
+        (hasattr, lambda thing, name: _getattr(thing, name, _getattr) is not _getattr),
+        (setattr, _setattr),
+        (object.__setattr__, _set_frozen),
+        (super, super),
+        (dataclasses.replace, replace),
+        (operator.countOf, _count),
+        (itertools.accumulate, _accumulate),
+        (bisect.bisect_left, with_key(_bisect(bisect.bisect_left))),
+        (bisect.bisect_right, with_key(_bisect(bisect.bisect_right))),
+    ]
+    return {id(plain): model for plain, model in found}

@@ -1,0 +1,152 @@
+"""Finds the text of a running function, and compiles its rewritten form."""
+
+from __future__ import annotations
+
+import ast
+import copy
+import hashlib
+import warnings
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from types import CodeType
+
+from model_check.symbolic.code import hooks
+from model_check.symbolic.code.blocks import Block, mark_blocks
+from model_check.symbolic.code.rewriting import HOOKS, Rewriter
+from model_check.symbolic.values.signals import Undecided
+from spec.language.errors import short_path
+
+Definition = ast.FunctionDef | ast.Lambda
+_SCALARS = {"bool", "int", "int | None"}
+
+
+@dataclass(frozen=True)
+class Rewritten:
+    """A function, ready for a proof."""
+
+    code: CodeType
+    lines: dict[Block, list[int]]
+    merges: bool
+    """Whether it seems to compute a number or a flag without an effect. This is only a hint."""
+
+
+def codes_in(code: CodeType) -> Iterator[CodeType]:
+    """A code object, and all that it defines."""
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from codes_in(constant)
+
+
+def digest_of(code: CodeType) -> str:
+    """It changes with what a function does, and not with its place in the file."""
+    parts = []
+    for inner in codes_in(code):
+        constants = [_stable(c) for c in inner.co_consts if not isinstance(c, CodeType)]
+        names = inner.co_names, inner.co_varnames, inner.co_freevars, inner.co_cellvars
+        counts = inner.co_argcount, inner.co_posonlyargcount, inner.co_kwonlyargcount
+        parts.append((inner.co_code, inner.co_exceptiontable, inner.co_flags, constants, names, counts))
+    return hashlib.sha256(repr(parts).encode()).hexdigest()[:32]
+
+
+def _stable(constant: object) -> object:
+    return sorted(map(repr, constant)) if isinstance(constant, frozenset) else constant
+
+
+class Source:
+    """A file of Python."""
+
+    def __init__(self, file: str) -> None:
+        self._file = file
+        try:
+            self._tree = ast.parse(Path(file).read_bytes(), file)
+        except (OSError, SyntaxError) as error:
+            advice = "define the function in a file"
+            raise Undecided(f"{short_path(file)} cannot be read as Python", advice) from error
+        self._codes = list(codes_in(compile(self._tree, file, "exec", dont_inherit=True)))
+        self._definitions = list(_definitions(self._tree))
+
+    def rewritten(self, code: CodeType, name: str) -> Rewritten:
+        """The rewritten form of a function of this file. Its blocks get the name."""
+        node = copy.deepcopy(self._definition(code))
+        lines = mark_blocks(node, name) if isinstance(node, ast.FunctionDef) else {}
+        return Rewritten(self._compiled(node, code, name), lines, _merges(node))
+
+    def _definition(self, code: CodeType) -> Definition:
+        place = code.co_name, code.co_firstlineno
+        codes = [c for c in self._codes if (c.co_name, c.co_firstlineno) == place]
+        nodes = [node for node in self._definitions if _place_of(node) == place]
+        if len(codes) == len(nodes):
+            for compiled, node in zip(codes, nodes, strict=True):
+                names = {a.arg for a in ast.walk(node.args) if isinstance(a, ast.arg)}
+                if digest_of(compiled) == digest_of(code) and names <= {*code.co_varnames}:
+                    return node
+        where = f"{short_path(self._file)}:{code.co_firstlineno}"
+        advice = "start Python again, and delete __pycache__ if that does not help"
+        raise Undecided(f"{where} is not the text of the running `{code.co_name}`", advice)
+
+    def _compiled(self, node: Definition, code: CodeType, name: str) -> CodeType:
+        """The function stands in a shell that gives it the same free variables."""
+        private = [n for n in (*code.co_names, *code.co_varnames) if _is_mangled(n, code)]
+        node.args.defaults, node.args.kw_defaults = [], [None] * len(node.args.kwonlyargs)
+        enter = ast.parse(f"{HOOKS!r}.enter({name!r})", mode="eval").body
+        if private:
+            enter = ast.parse(f"{HOOKS!r}.refuse('a name with `__` has no model')", mode="eval").body
+        for part in ast.walk(enter):
+            ast.copy_location(part, node)
+        if isinstance(node, ast.FunctionDef):
+            node.decorator_list, node.returns = [], None
+            inner: ast.stmt = Rewriter().visit(node)  # type: ignore[assignment]  # it stays one
+            node.body.insert(0, ast.Expr(enter))
+            node.name = "_function_"  # its own name stays a global
+        else:
+            node.body = ast.BoolOp(ast.Or(), [enter, Rewriter().visit(node.body)])  # type: ignore[list-item]  # it stays an expression
+            inner = ast.Expr(node)
+        shell = ast.parse(f"def shell({', '.join(code.co_freevars)}): pass")
+        shell.body[0].body = [ast.copy_location(inner, node)]  # type: ignore[attr-defined]  # a function
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore", SyntaxWarning)
+            module = compile(ast.fix_missing_locations(shell), self._file, "exec", dont_inherit=True)
+        found = list(codes_in(module))[2]
+        if found.co_freevars != code.co_freevars:
+            raise Undecided(f"the closure of `{code.co_qualname}` has no model")
+        return _with_hooks(found).replace(co_name=code.co_name, co_qualname=code.co_qualname)
+
+
+def _is_mangled(name: str, code: CodeType) -> bool:
+    classes = code.co_qualname.split(".")[:-1]
+    return any(name.startswith(f"_{cls.lstrip('_')}__") for cls in classes)
+
+
+def _with_hooks(code: CodeType) -> CodeType:
+    constants = [
+        _with_hooks(c) if isinstance(c, CodeType) else hooks if c == HOOKS else c
+        for c in code.co_consts
+    ]
+    return code.replace(co_consts=tuple(constants))
+
+
+def _definitions(node: ast.AST) -> Iterator[Definition]:
+    """In the order in which Python compiles them."""
+    for child in ast.iter_child_nodes(node):
+        if isinstance(child, Definition):
+            yield child
+        yield from _definitions(child)
+
+
+def _place_of(node: Definition) -> tuple[str, int]:
+    if isinstance(node, ast.Lambda):
+        return "<lambda>", node.lineno
+    return node.name, min([node.lineno, *[d.lineno for d in node.decorator_list]])
+
+
+def _merges(node: Definition) -> bool:
+    if isinstance(node, ast.Lambda) or node.returns is None:
+        return False
+    changes = any(
+        isinstance(inner, ast.Attribute | ast.Subscript) and not isinstance(inner.ctx, ast.Load)
+        for inner in ast.walk(node)
+    )
+    loops = any(isinstance(inner, ast.For | ast.While) for inner in ast.walk(node))
+    return ast.unparse(node.returns) in _SCALARS and not changes and not loops

@@ -1,0 +1,90 @@
+"""A run on plain inputs. No solver, no model and no rewritten code takes part in it."""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections import Counter
+from collections.abc import Callable, Mapping
+from typing import Any, TypeAlias
+
+from model_check.symbolic.values.run import Fact, Run, T
+from model_check.symbolic.values.signals import Claim, PathEnd, Violation
+
+Scalar: TypeAlias = int | bool | bytes
+Inputs: TypeAlias = Mapping[str, Scalar | Mapping[int, Scalar]]
+"""Values by their names. A function keeps each listed value up to the next listed index."""
+
+LONGEST = 300_000
+"""A replay gives up at a longer list or log."""
+
+
+class Replay(Run):
+    """Raises Violation at the first false claim, and PathEnd at the first false assumption."""
+
+    is_symbolic = False
+
+    def __init__(self, inputs: Inputs, without: str = "") -> None:
+        self.without = without
+        self.was_refused = False
+        """Whether the code has raised an error that the obligation allows."""
+        self._inputs = inputs
+        self._uses: Counter[str] = Counter()
+        self.used: dict[str, Any] = {}
+        """The inputs that it has read, without those that have their default."""
+        self.lines: list[tuple[str, str]] = []
+        self.observed: list[object] = []
+
+    def _input(self, name: str, default: Any) -> Any:
+        self._uses[name] += 1
+        label = name if self._uses[name] == 1 else f"{name}#{self._uses[name]}"
+        value = self._inputs.get(label, default)
+        if value != default:
+            self.used[label] = value
+        return value
+
+    def new(self, name: str, kind: type[T], default: T | None = None) -> Any:
+        """The value of an input."""
+        return self._input(name, kind() if default is None else default)
+
+    def function(self, name: str, kind: type[T], space: str = "") -> Callable[[int], T]:
+        """The value of an input that is a function."""
+        table = self._input(f"{name}()", {0: kind()})
+        indexes = sorted(table)
+        return lambda index: table[indexes[max(bisect_right(indexes, index) - 1, 0)]]
+
+    def for_all(self, low: int, high: int, body: Callable[[int], bool]) -> bool:
+        """Whether `body` holds from low to high."""
+        return self.first(low, high, lambda index: not body(index)) is None
+
+    def first(self, low: int, high: int, test: Callable[[int], object]) -> int | None:
+        """The first index that passes a test."""
+        if high - low > LONGEST:
+            raise PathEnd
+        return next(filter(test, range(low, high + 1)), None)
+
+    def least(self, low: int, high: int, holds: Callable[[int], bool]) -> int | None:
+        """The same."""
+        return self.first(low, high, holds)
+
+    def define(self, fact: bool | Fact) -> None:
+        """Check an assumption."""
+        if isinstance(fact, Fact):
+            fact.assume()
+        elif not fact:
+            raise PathEnd
+
+    def demand(self, claim: Claim, goal: bool) -> None:
+        """Check a claim."""
+        if not goal:
+            raise Violation(claim)
+
+    def settle(self) -> None:
+        """All claims are checked already."""
+
+    def show(self, label: str, text: Callable[[], str]) -> None:
+        """Keep a line for the report."""
+        self.lines.append((label, text()))
+
+    def observe(self, *values: object) -> None:
+        """Keep them for the comparison."""
+        self.observed += values

@@ -1,0 +1,65 @@
+"""Facts about all indexes. They are used only where a list is read, so no query has a quantifier."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import TypeAlias
+
+import z3
+
+from model_check.symbolic.paths.solver import Facts
+from model_check.symbolic.values.run import Fact, now
+from model_check.symbolic.values.signals import Claim
+from model_check.symbolic.values.terms import Bool, at, key_of
+
+Points: TypeAlias = dict[tuple[str, object], int]
+"""Indexes, by the space of the function that is read there, and by their keys."""
+
+_NEVER = Bool(z3.BoolVal(False), False)
+_instances: dict[tuple[object, ...], Facts] = {}
+
+
+@dataclass(eq=False)
+class Universal(Fact):
+    """A formula that holds for each INDEX. It reads functions at INDEX plus each of the shifts."""
+
+    formula: bool
+    shifts: Points
+    low: int
+    high: int
+
+    def __post_init__(self) -> None:
+        self._key = (key_of(self.formula), *self.shifts)
+
+    def assume(self) -> None:
+        """Use it from now on."""
+        now.path.use(self)
+
+    def claim(self, claim: Claim) -> None:
+        """Demand it."""
+        now.path.demand(claim, self)
+
+    def reads(self, index: int) -> Points:
+        """Where its instance for an index reads."""
+        places = [(space, index + shift) for (space, _), shift in self.shifts.items()]
+        return {(space, key_of(place)): place for space, place in places}
+
+    def instances(self, place: tuple[str, object], point: int) -> Facts:
+        """Its instances that read a point."""
+        found = _instances.get((self._key, place))
+        if found is None:
+            shifts = [shift for (space, _), shift in self.shifts.items() if space == place[0]]
+            formulas = [at(self.formula, point - shift) for shift in shifts]
+            kept = [_NEVER if f is False else f for f in formulas if f is not True]
+            found = _instances[self._key, place] = {key_of(f): f for f in kept}
+        return found
+
+
+def instances(universals: Iterable[Universal], points: Points) -> Facts:
+    """What some facts say of some points."""
+    found: Facts = {}
+    for universal in universals:
+        for place, point in points.items():
+            found |= universal.instances(place, point)
+    return found

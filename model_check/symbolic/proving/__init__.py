@@ -1,0 +1,6 @@
+"""Proves obligations about a package of Python.
+
+- `obligations.py`: what a proof consists of, and the words in which to write one.
+- `prover.py` follows all paths of one obligation. `replays.py` holds paths against CPython.
+- `results.py`: the outcomes. `cache.py` keeps them. `campaign.py` goes through a whole proof.
+"""

@@ -1,0 +1,9 @@
+"""Symbolic values, which stand in for Python's own.
+
+- `terms.py`: numbers, truth values and byte strings. `choices.py`: one of several objects.
+- `lists.py`, `tables.py`, `streams.py`: lists of any length, sets and dicts, iterators.
+- `run.py`: the run that makes values, and that they fork. `signals.py`: how a run ends early.
+
+All helpers also take plain values. So one text states a claim for the proof and for its replay.
+In annotations, a symbolic value has the type that it stands for.
+"""

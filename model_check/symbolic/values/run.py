@@ -1,0 +1,132 @@
+"""A run of the code: a path on symbolic inputs, or a replay on plain ones."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from model_check.symbolic.values.signals import Claim
+
+if TYPE_CHECKING:
+    from model_check.symbolic.values.writes import Writes
+
+T = TypeVar("T", int, bool, bytes)
+
+
+class Fact(ABC):
+    """A statement about many values at once. It is more than a truth value."""
+
+    @abstractmethod
+    def assume(self) -> None:
+        """Consider only inputs for which it holds."""
+
+    @abstractmethod
+    def claim(self, claim: Claim) -> None:
+        """Demand it."""
+
+
+class Run(ABC):
+    """What an obligation may ask of the run in progress."""
+
+    is_symbolic: bool
+    advice = ""
+    """What to do about a field without a shape."""
+    without = ""
+    """A rule of the spec that a replay removes, to see whether it is the broken one."""
+    writes: Writes
+    """Which objects may change. Only a path has it."""
+
+    @abstractmethod
+    def new(self, name: str, kind: type[T], default: T | None = None) -> T:
+        """An arbitrary value, each time another. A replay without this input takes the default."""
+
+    @abstractmethod
+    def function(self, name: str, kind: type[T], space: str = "") -> Callable[[int], T]:
+        """An arbitrary function of an index. Facts of one space are used at the same indexes."""
+
+    @abstractmethod
+    def for_all(self, low: int, high: int, body: Callable[[int], bool]) -> bool | Fact:
+        """That `body` holds from low to high. It must not fork on its index."""
+
+    @abstractmethod
+    def first(self, low: int, high: int, test: Callable[[int], object]) -> int | None:
+        """The first index from low to high at which a test without effects holds or raises."""
+
+    @abstractmethod
+    def least(self, low: int, high: int, holds: Callable[[int], bool]) -> int | None:
+        """Like `first`, for a formula, and without a fork."""
+
+    @abstractmethod
+    def define(self, fact: bool | Fact) -> None:
+        """Restrict new values. The fact must be satisfiable, whatever the earlier values are."""
+
+    @abstractmethod
+    def demand(self, claim: Claim, goal: bool) -> None:
+        """Demand a truth value. `settle` raises Violation if it may be false."""
+
+    @abstractmethod
+    def settle(self) -> None:
+        """Check the claims so far."""
+
+    def assume(self, fact: bool | Fact) -> None:
+        """Consider only inputs with this property."""
+        self.settle()  # or the assumption could hide an earlier claim
+        self.define(fact)
+
+    def claim(self, claim: Claim | str, goal: bool | Fact) -> None:
+        """Demand a truth value or a fact."""
+        if goal is True:
+            return
+        stated = Claim(claim) if isinstance(claim, str) else claim
+        if isinstance(goal, Fact):
+            goal.claim(stated)
+        else:
+            self.demand(stated, goal)
+
+    def may_be(self, condition: bool) -> bool:
+        """Whether a condition is possible here. This does not fork."""
+        return condition
+
+    def decide(self, condition: Any) -> bool:
+        """The value of a symbolic condition on this path."""
+        raise AssertionError("a replay has no symbolic values")
+
+    def wish(self, wishes: Callable[[list[int]], list[bool]]) -> None:  # noqa: B027  # optional
+        """Prefer counterexamples with these properties, given their indexes. No proof uses them."""
+
+    def approximate(self) -> None:  # noqa: B027  # optional
+        """Note that a model allows more than Python, so a replay may take another way."""
+
+    def show(self, label: str, text: Callable[[], str]) -> None:  # noqa: B027  # optional
+        """Add a line to the report of a replay."""
+
+    def observe(self, *values: object) -> None:  # noqa: B027  # optional
+        """Name the results that a path and its replay must have in common."""
+
+
+class Now:
+    """The present run. A process has one at a time."""
+
+    __slots__ = ("path", "run")
+
+    def __init__(self) -> None:
+        self.run: Run
+        self.path: Any = None
+        """The same run if it is symbolic. While it is None, rewritten code acts as plain code."""
+
+
+now = Now()
+
+
+@contextmanager
+def running(run: Run | None) -> Iterator[None]:
+    """Make a run the present one, for a while. With None, rewritten code acts as plain code."""
+    before = getattr(now, "run", None), now.path
+    now.run = run or before[0]  # type: ignore[assignment]  # it may have been none
+    now.path = run if run is not None and run.is_symbolic else None
+    try:
+        yield
+    finally:
+        now.run, now.path = before  # type: ignore[assignment]  # likewise
