@@ -15,7 +15,7 @@ class PaxosProof(Paxos):
     """Paxos with the lemmas of its proof."""
 
     order = (Ballot, Acceptor, Value)
-    theorems = ("agreement",)
+    theorems = ("agreement", "one_promise_per_ballot")
 
     # --- Definitions
 
@@ -124,4 +124,20 @@ class PaxosProof(Paxos):
             for v in Value
             if v != m.value
             for q in quorums(Acceptor)
+        )
+
+    # --- For the code
+
+    @lemma("for the code")
+    def one_promise_per_ballot(self) -> bool:
+        """All promises of an acceptor to one ballot report the same vote.
+
+        A proposer keeps one promise of each acceptor, but `phase_2a` looks at all of them. So the
+        proof of `impl/paxos` needs this lemma.
+        """
+        return all(
+            m.highest_vote == n.highest_vote
+            for m in self.promises
+            for n in self.promises
+            if m.acceptor == n.acceptor and m.ballot == n.ballot
         )

@@ -62,10 +62,6 @@ class Replay(Run):
             raise PathEnd
         return next(filter(test, range(low, high + 1)), None)
 
-    def least(self, low: int, high: int, holds: Callable[[int], bool]) -> int | None:
-        """The same."""
-        return self.first(low, high, holds)
-
     def define(self, fact: bool | Fact) -> None:
         """Check an assumption."""
         if isinstance(fact, Fact):

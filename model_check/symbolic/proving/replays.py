@@ -5,6 +5,7 @@ from __future__ import annotations
 import enum
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from types import FunctionType, MethodType
 from typing import Any
 
 from model_check.symbolic.code.live import fields_of
@@ -79,7 +80,7 @@ def plain_form(value: Any, evaluate: Callable[[Any], Any] = lambda plain: plain)
         return {key for key, when in tables.members_of(value).items() if evaluate(when)}
     if value is None or isinstance(value, int | float | str | bytes | enum.Enum):
         return value
-    if callable(value) or isinstance(value, Trusted):
+    if isinstance(value, FunctionType | MethodType | Trusted):
         return "a function"
     return {name: form(part) for name, part in fields_of(value).items()} | {"": type(value).__name__}
 

@@ -55,10 +55,6 @@ class Run(ABC):
         """The first index from low to high at which a test without effects holds or raises."""
 
     @abstractmethod
-    def least(self, low: int, high: int, holds: Callable[[int], bool]) -> int | None:
-        """Like `first`, for a formula, and without a fork."""
-
-    @abstractmethod
     def define(self, fact: bool | Fact) -> None:
         """Restrict new values. The fact must be satisfiable, whatever the earlier values are."""
 

@@ -1,0 +1,143 @@
+"""What holds of each state machine between any two calls, one sentence at a time.
+
+A clause must not branch on a symbolic value. So it uses `all_of`, `any_of`, `implies` and `not_`
+in the place of Python's `and`, `or`, `if` and `not`. It may yield several statements.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from conformance.paxos.proof.world import World
+from impl.paxos import Accept, Accepted, Acceptor, Ballot, Learner, Phase, Prepare, Promise, Proposer
+from model_check.symbolic.proving.obligations import Invariant
+from model_check.symbolic.values.choices import cases_of, if_present, is_none, mapped, same
+from model_check.symbolic.values.run import Fact
+from model_check.symbolic.values.tables import entries_of, members_of
+from model_check.symbolic.values.terms import all_of, any_of, implies, not_
+
+ACCEPTOR = Invariant[World[Acceptor]]()
+PROPOSER = Invariant[World[Proposer]]()
+LEARNER = Invariant[World[Learner]]()
+Facts = Iterator[bool | Fact]
+
+# --- Acceptor
+
+
+@ACCEPTOR.clause(rule="keep the promise")
+def promise_is_the_specs(w: World[Acceptor]) -> bool:
+    """The acceptor's `max_bal` is the spec's."""
+    return same(mapped(w.machine.state.max_bal, w.names.ballot), w.spec.read("max_bal", (w.me,)))
+
+
+@ACCEPTOR.clause(rule="report the highest vote")
+def vote_is_the_specs(w: World[Acceptor]) -> bool:
+    """The acceptor's `max_vote` is the spec's."""
+    return same(w.names.vote(w.machine.state.max_vote), w.spec.read("max_vote", (w.me,)))
+
+
+@ACCEPTOR.clause()
+def vote_is_not_above_the_promise(w: World[Acceptor]) -> bool:
+    """The acceptor has not voted above `max_bal`."""
+    state = w.machine.state
+    promised = w.names.number_or(state.max_bal, -1)
+    return if_present(state.max_vote, lambda vote: w.names.ballot(vote.ballot) <= promised)
+
+
+@ACCEPTOR.clause()
+def last_promise_was_sent(w: World[Acceptor]) -> Facts:
+    """If the acceptor has not voted in `max_bal`, the spec has sent its promise for that ballot."""
+    state = w.machine.state
+    voted = w.names.number_or(mapped(state.max_vote, lambda vote: vote.ballot), -1)
+    for when, ballot in cases_of(state.max_bal):
+        if ballot is not None:
+            promise = Promise(ballot, w.me, ballot.proposer, state.max_vote)
+            yield w.has_sent(promise, all_of(when, voted < w.names.ballot(ballot)))
+
+
+# --- Proposer
+
+
+def own_ballot(w: World[Proposer]) -> Ballot:
+    """The latest ballot of the proposer's state."""
+    return Ballot(w.machine.state.round, w.me)
+
+
+def is_in(w: World[Proposer], *phases: Phase) -> bool:
+    """Whether the proposer is in one of these phases."""
+    return any_of(*[same(w.machine.phase, phase) for phase in phases])
+
+
+@PROPOSER.clause(rule="one value per ballot")
+def ballot_is_that_of_the_state(w: World[Proposer]) -> Facts:
+    """A proposer with a value is in the ballot of its state, and the spec has begun that ballot."""
+    is_idle, own = is_in(w, Phase.IDLE), own_ballot(w)
+    yield implies(is_idle, is_none(w.machine.ballot))
+    yield implies(not_(is_idle), same(w.machine.ballot, own))
+    yield w.has_sent(Prepare(own, w.me, w.me), not_(is_idle))
+
+
+@PROPOSER.clause(rule="one value per ballot")
+def proposer_knows_its_proposals(w: World[Proposer]) -> Fact:
+    """None of its ballots has a proposal beyond its state's, and that one only after phase 1.
+
+    Other nodes keep this true, because each proposes only in its own ballots.
+    """
+    p, own = w.machine, w.names.ballot(own_ballot(w))
+    is_preparing, is_idle = is_in(w, Phase.PREPARING), is_in(w, Phase.IDLE)
+    proposed = p._proposed
+
+    def is_known(m: Any) -> bool:
+        is_its_own = m.ballot % len(w.members) == w.me - 1
+        is_present = all_of(m.ballot == own, not_(is_idle))
+        return implies(
+            is_its_own, m.ballot <= own, implies(is_present, not_(is_preparing), m.value == proposed)
+        )
+
+    return w.spec.each("accepts", is_known)
+
+
+@PROPOSER.clause()
+def phase_2_has_a_proposal(w: World[Proposer]) -> bool | Fact:
+    """In phase 2, the spec has proposed the proposer's value in its ballot."""
+    proposal = Accept(own_ballot(w), w.me, w.me, w.machine._proposed)
+    return w.has_sent(proposal, is_in(w, Phase.ACCEPTING))
+
+
+@PROPOSER.clause(rule="promises from a quorum")
+def promises_are_for_the_ballot(w: World[Proposer]) -> Facts:
+    """In phase 1, each promise that the proposer holds was given to its ballot by that acceptor."""
+    for acceptor, (present, m) in entries_of(w.machine._promises):
+        counts = all_of(is_in(w, Phase.PREPARING), present)
+        yield implies(counts, same(m.ballot, own_ballot(w)), m.sender == acceptor)
+        yield w.has_sent(m, counts)
+
+
+@PROPOSER.clause()
+def phase_1_ends_at_a_quorum(w: World[Proposer]) -> bool:
+    """In phase 1, the proposer has the promises of no quorum yet."""
+    count = sum(present for _, (present, _) in entries_of(w.machine._promises))
+    return implies(is_in(w, Phase.PREPARING), 2 * count <= len(w.members))
+
+
+@PROPOSER.clause()
+def counted_votes_were_cast(w: World[Proposer]) -> Facts:
+    """Each vote that the proposer counts was cast in its ballot, for its value."""
+    p = w.machine
+    for acceptor, present in members_of(p._accepted).items():
+        yield implies(is_in(w, Phase.PREPARING), not_(present))
+        vote = Accepted(own_ballot(w), acceptor, w.me, p._proposed)
+        yield w.has_sent(vote, all_of(present, not_(is_in(w, Phase.IDLE))))
+
+
+# --- Learner
+
+
+@LEARNER.clause()
+def tallied_votes_were_cast(w: World[Learner]) -> Facts:
+    """Each vote that the learner counts for a ballot was cast in it, for the value of that ballot."""
+    for ballot, (present, (value, voters)) in entries_of(w.machine._votes):
+        yield w.has_sent(Accept(ballot, w.me, w.me, value), present)
+        for acceptor, has_voted in members_of(voters).items():
+            yield w.has_sent(Accepted(ballot, acceptor, w.me, value), all_of(present, has_voted))

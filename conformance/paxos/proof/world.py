@@ -1,0 +1,77 @@
+"""A world: one state machine, and its part of the spec's state."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cache
+from typing import Any, Generic, TypeVar, cast
+
+from conformance.paxos.mapping import translate
+from conformance.paxos.translation import Translation
+from impl import paxos as impl
+from model_check.symbolic.spec.state import Spec, State
+from model_check.symbolic.spec.values import Universe
+from model_check.symbolic.values.choices import mapped, scalar
+from model_check.symbolic.values.run import Fact
+from proofs.paxos import PaxosProof
+from spec.consensus import Value
+from spec.paxos import Paxos, Proposal
+from spec.voting import Acceptor, Ballot
+
+M = TypeVar("M")
+
+
+@cache
+def paxos() -> Spec:
+    """The spec, and the lemmas of its proof."""
+    return Spec(Paxos.ir, PaxosProof.ir)
+
+
+def new_state(me: int, members: tuple[int, ...]) -> State:
+    """A state of the spec of which nothing is known. Its nodes and values are those of the code."""
+    return State(paxos(), Universe({"Acceptor": members}, strings=("Value",), own=me))
+
+
+class SymbolicTranslation(Translation):
+    """The spec uses the code's own ids and values. Ballots are numbered as in the random runs."""
+
+    def __init__(self, nodes: int) -> None:
+        self._nodes = nodes
+
+    def acceptor(self, n: int) -> Acceptor:
+        """A node."""
+        return cast("Acceptor", n)
+
+    def ballot(self, b: impl.Ballot) -> Ballot:
+        """A ballot's number in the order of all ballots: by rounds, then by proposers."""
+        return cast("Ballot", (b.round - 1) * self._nodes + b.proposer - 1)
+
+    def value(self, command: bytes) -> Value:
+        """A command."""
+        return cast("Value", command)
+
+    def vote(self, p: impl.Proposal | None) -> Proposal | None:
+        """A vote, or none."""
+        return mapped(p, lambda vote: self.proposal(vote.ballot, vote.value))
+
+    def number_or(self, b: impl.Ballot | None, otherwise: int) -> int:
+        """The number of a ballot, with a stand-in for None."""
+        return scalar(cast("Any", mapped(b, self.ballot)), otherwise)  # type: ignore[no-any-return]  # a number
+
+
+@dataclass
+class World(Generic[M]):
+    """What an invariant speaks of."""
+
+    machine: M
+    spec: State
+
+    def __post_init__(self) -> None:
+        self.me = self.spec.universe.own
+        self.members = self.spec.universe.finite["Acceptor"]
+        self.names = SymbolicTranslation(len(self.members))
+
+    def has_sent(self, m: impl.Message, when: bool = True) -> bool | Fact:
+        """That the spec has sent a message, if a condition holds. It has no Nack."""
+        found = translate(m, self.names)
+        return True if found is None else self.spec.contains(*found, when)
