@@ -317,14 +317,15 @@ class DurableRaft(DeployedRaft, variant=True):
         self.confirmed[n] |= {p}
 
     # --- Properties. Those of Figure 3 are inherited, and speak of the memory.
+    # A type checker cannot know that `after` is always a state of the same class as `self`.
 
     @action_property
-    def terms_never_decrease(self, after: DurableRaft) -> bool:
+    def terms_never_decrease(self, after: DurableRaft) -> bool:  # type: ignore[override]
         """The term on a disk never decreases. That in memory does, in a crash."""
         return all(self.disk_term[n] <= after.disk_term[n] for n in Node)
 
     @action_property
-    def commit_index_never_decreases(self, after: DurableRaft) -> bool:
+    def commit_index_never_decreases(self, after: DurableRaft) -> bool:  # type: ignore[override]
         """A commit index never decreases, except to the snapshot at a restart."""
         return all(
             self.commit_index[n] <= after.commit_index[n]
@@ -343,7 +344,9 @@ class DurableRaft(DeployedRaft, variant=True):
         return all(self.is_committed(self.disk_log[n], self.snapshot_index[n]) for n in Node)
 
     @witness
-    def a_conflicting_suffix_is_truncated(self, after: DurableRaft) -> bool:
+    def a_conflicting_suffix_is_truncated(  # type: ignore[override]
+        self, after: DurableRaft
+    ) -> bool:
         """A follower replaces an entry of its last Ready. What a crash loses does not count."""
         return any(
             after.unchanged[n] < self.unchanged[n] and after.log[n] != after.ready_log[n]
@@ -351,7 +354,7 @@ class DurableRaft(DeployedRaft, variant=True):
         )
 
     @witness
-    def a_server_recalls_its_snapshot(self, after: DurableRaft) -> bool:
+    def a_server_recalls_its_snapshot(self, after: DurableRaft) -> bool:  # type: ignore[override]
         """A leader crashes, and starts from its snapshot."""
         return any(
             self.role[n] == Role.LEADER and after.commit_index[n] > 0 and after.counted[n] == 0

@@ -30,7 +30,7 @@ from spec.quorums import explicit, weighted
 
 @dataclass(frozen=True)
 class Experiment:
-    """A rule to remove, and the scope of the search. With `quorums`, a quorum system replaces majorities.
+    """A rule to remove, and the scope of the search. `quorums` replace majorities.
 
     `properties` limits the check if removing the rule violates a less important property first.
     """

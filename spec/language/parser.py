@@ -204,7 +204,8 @@ def read_protocol(cls: type, base: type) -> Reading:
     types += _types(*(value for mapping in found.refinements for _, value in mapping.assignments))
     unused = definitions.unused()
     methods = {name: method for name, method in definitions.methods.items() if name not in unused}
-    return Reading(found, methods, list(definitions.functions.values()), definitions.numbers, types, whole)
+    functions = list(definitions.functions.values())
+    return Reading(whole, found, methods, functions, definitions.numbers, types)
 
 
 def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:

@@ -168,7 +168,11 @@ def test_a_false_lemma_of_a_user_proves_nothing() -> None:
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        (["consensus"], "unknown proof `consensus`: write paxos, raft, voting, deployed-raft, any-raft, durable-raft, multi-paxos, or path/to/file.py:ClassName"),
+        (
+            ["consensus"],
+            "unknown proof `consensus`: write paxos, raft, voting, deployed-raft, any-raft, "
+            "durable-raft, multi-paxos, or path/to/file.py:ClassName",
+        ),
         (["no/such.py:Thing"], "there is no file no/such.py"),
         (["paxos", "--lemma", "agrement"], "PaxosProof has no lemma `agrement` to prove; did you mean `agreement`?"),
         (["paxos", "--action", "phase_3"], "PaxosProof has no action `phase_3` to prove; did you mean `phase_"),

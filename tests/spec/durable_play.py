@@ -25,13 +25,16 @@ class Play:
         quorums = {"node": weighted((1, 0, 0))} if alone else None
         self.spec = spec(SCOPE, without=without, quorums=quorums)
         [self.state] = self.spec.initial_states()
+        self.steps = []
         self.newest = {}
         self.violated = set()
         self.reached = set()
 
     def take(self, name, *arguments):
         """Take a step. Raises NotEnabled if the spec refuses it."""
-        after = self.spec.outcome(self.state, Step(name, tuple(("", x) for x in arguments)))
+        names = [parameter.name for parameter in self.spec.ir.action(name).parameters]
+        step = Step(name, tuple(zip(names, arguments, strict=True)))
+        after = self.spec.outcome(self.state, step)
         if not isinstance(after, State):
             raise after
         for messages, sender in SENDERS.items():
@@ -43,6 +46,7 @@ class Play:
         for stated in self.spec.ir.of_kind("witness"):
             if self.spec.holds(stated, self.state if stated.on_step else after, after):
                 self.reached.add(stated.name)
+        self.steps.append((step, after))
         self.state = after
 
     def write(self, n):

@@ -3,7 +3,8 @@
 import pytest
 
 from ionian.cli.main import run
-from model_check.behaviour.trace import first_wrong_step
+from model_check.behaviour.lanes import diagram
+from model_check.behaviour.trace import Origin, Trace, first_wrong_step
 from model_check.explore.check import check
 from model_check.explore.rule_removal import EXPERIMENTS, run_experiment
 from spec.deployed_raft import DeployedRaft
@@ -44,6 +45,23 @@ def test_a_read_needs_a_round_that_began_after_it():
     play.take("restart", B)
     play.answer(A, A, B)
     assert (play.violated, "a_read_is_confirmed" in play.reached) == (set(), True)
+
+
+def test_the_captions_of_a_write_a_probe_and_a_crash():
+    play = Play(DurableRaft)
+    play.replicate(A, B, 1, B)
+    play.probe(A, B, 1)
+    play.take("restart", B)
+    trace = Trace(Origin.of(play.spec), play.spec.initial_state(), tuple(play.steps))
+    assert [row.caption for row in diagram(play.spec, trace).rows[-7:]] == [
+        "n2 begins a write",
+        "n2 writes its term and vote",
+        "n2 writes its log up to 1, with a snapshot up to 0",
+        "n2 ends its write, and releases messages",
+        "n1 sends a probe of round 1",
+        "n1 -> n2  probe of round 1, term 1",
+        "n2 CRASHES, and starts from its disk",
+    ]
 
 
 def test_a_new_leader_counts_its_rounds_from_the_start():

@@ -18,6 +18,8 @@ _SETTINGS = ("ir", "default_scope", "order", "weakly_fair", "strongly_fair")
 class Reading:
     """An IR, and the objects that it was made from."""
 
+    whole: ir.ProtocolIR
+    """The IR with the parts of the class's `dropped_switches`."""
     ir: ir.ProtocolIR
     methods: dict[str, Definition]
     functions: list[Definition]
@@ -25,8 +27,6 @@ class Reading:
     numbers: dict[str, int]
     """The attributes of the class that the spec reads as numbers or truth values."""
     types: list[Type]
-    whole: ir.ProtocolIR
-    """The IR with the parts of the class's `dropped_switches`."""
     members: tuple[object, ...] = ()
     """The result of `members_of` at that time."""
 

@@ -63,7 +63,8 @@ class _Witness:
 
     def marked_methods(self) -> None:
         """Each name that some class marks is in the IR, with this kind."""
-        kinds = dict.fromkeys(getattr(self.cls, "dropped_lemmas", ()), "lemma") | _kinds(self.reading.whole)
+        kinds = dict.fromkeys(getattr(self.cls, "dropped_lemmas", ()), "lemma")
+        kinds |= _kinds(self.reading.whole)
         kinds |= dict.fromkeys(getattr(self.cls, "dropped_actions", ()), "action")
         for name, members in self.live.items():
             mark = next(filter(None, map(mark_within, members)), None)

@@ -207,7 +207,8 @@ def test_each_counterexample_shows_where_its_rule_was_needed(protocol: type[Prot
         assert rule_notes(protocol(experiment.scope), result.trace) == {}
 
 
-@pytest.mark.parametrize("name", [name for name in SHIPPED if name != "any-raft"])
+# Breadth-first, the writes of durable-raft take too long. Its own tests write its captions.
+@pytest.mark.parametrize("name", [n for n in SHIPPED if n not in ("any-raft", "durable-raft")])
 def test_every_caption_of_the_shipped_specs_can_be_written(name: str) -> None:
     """Each at its first step in a small scope, from a state in which the action is possible."""
     cls = find_protocol(name)
