@@ -139,37 +139,38 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action
     def handle_request_vote(self, n: Node, m: RequestVote) -> None:
-        """Only a released request arrives."""
+        """Node n answers a request for its vote, which the candidate has released."""
         super().handle_request_vote(n, m)
         # A crash could take back the log for which the candidate gets its votes.
         require(m in self.released_requests, rule="a request for votes waits for the write")
 
     @action
     def handle_vote_reply(self, n: Node, m: VoteReply) -> None:
-        """Only a released vote arrives."""
+        """Candidate n counts a released vote, or learns of a later term."""
         super().handle_vote_reply(n, m)
         # A node that loses its vote in a crash could vote again in the same term.
         require(m in self.released_votes, rule="a vote waits for the write")
 
     @action
     def handle_append_reply(self, n: Node, m: AppendReply) -> None:
-        """Only a released acknowledgement arrives."""
+        """Leader n learns from a released acknowledgement which entries a follower holds."""
         super().handle_append_reply(n, m)
         # A follower that loses an entry in a crash could vote for a log without it.
         require(m in self.released_acks, rule="an acknowledgement waits for the write")
 
     @action
     def become_leader(self, n: Node) -> None:
-        """A leader sends without waiting, so it must never begin its term again."""
+        """Candidate n wins the election, once its term is on its disk."""
         super().become_leader(n)
-        # A node that is a quorum by itself wins without a released request.
+        # A leader sends without waiting, so it must never begin its term again. A node that is
+        # a quorum by itself could win before any write.
         require(self.disk_term[n] == self.current_term[n], rule="a leader's term is on disk")
         if self.reads:
             self.sent_round[n] = Round(0)
 
     @action
     def advance_commit(self, n: Node, i: Index) -> None:
-        """If a commit needs the leader's own copy, that copy is on its disk."""
+        """Leader n commits its next entry. If it needs its own copy, that is on its disk."""
         super().advance_commit(n, i)
         # A crash could leave a committed entry on fewer disks than a quorum.
         require(
@@ -179,7 +180,7 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action
     def handle_append_entries(self, n: Node, m: AppendEntries) -> None:
-        """Note where the log in memory is cut."""
+        """Node n answers an AppendEntries in memory, and notes where its log is cut."""
         accepts = m.term >= self.current_term[n] and self.follows_on(n, m)
         cut = first(
             i
@@ -211,7 +212,7 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action("{n} writes its term and vote")
     def write_hard_state(self, n: Node) -> None:
-        """Term and vote reach the disk together."""
+        """The term and the vote of node n's Ready reach its disk together."""
         self.disk_term[n] = self.ready_term[n]
         self.disk_vote[n] = self.ready_vote[n]
 
@@ -236,7 +237,7 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action("{n} ends its write, and releases messages")
     def finish_write(self, n: Node) -> None:
-        """The disk has the whole Ready, so its messages leave."""
+        """The disk of node n has the whole Ready, so its messages leave."""
         # The released votes promise this term and this vote.
         require(
             self.disk_term[n] == self.ready_term[n] and self.disk_vote[n] == self.ready_vote[n],

@@ -14,6 +14,7 @@ from model_check.behaviour.wording import first_line
 from proofs import SHIPPED as PROVED
 from spec.language import Protocol, Scope
 from spec.language.errors import short_path
+from spec.language.types import closure
 
 _PROPERTIES = {
     "invariant": "Invariants: true in every reachable state",
@@ -47,11 +48,19 @@ def _show_all(out: Console) -> None:
     for title, specs in GROUPS.items():
         _heading(out, title)
         for name, what in specs.items():
-            sizes = (find_protocol(name).default_scope or Scope()).sizes
+            sizes = _sizes_in_use(find_protocol(name))
             out.print(Text(f"  {name:<15} {what:<26} {' '.join(f'{sort}={size}' for sort, size in sizes.items())}"), soft_wrap=True)
-        out.print()
+    out.print()
     put(out, "The last column is the default scope: the size of system that a check covers.", 0)
     _next(out, {"ionian list raft": "show one spec in full", "ionian check raft": "check it"})
+
+
+def _sizes_in_use(spec: type[Protocol]) -> dict[str, int]:
+    """The default scope, without the sorts that only a switch brings into the states."""
+    whole, default = (closure(v.type for v in each.ir.variables) for each in (spec, spec()))
+    idle = [name for name, sort in spec.sort_names().items() if sort in {*whole} - {*default}]
+    sizes = (spec.default_scope or Scope()).sizes
+    return {name: size for name, size in sizes.items() if name not in idle}
 
 
 def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:

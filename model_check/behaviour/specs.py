@@ -22,7 +22,7 @@ GROUPS = {
     "Closer to real systems; proved: raft < deployed-raft < any-raft, multi-paxos": {
         "deployed-raft": "raft + what impl/raft adds",
         "any-raft": "... + what other Rafts do",
-        "durable-raft": "deployed-raft + disks",
+        "durable-raft": "deployed + disks; proved",
         "etcd-raft": "Raft as in etcd's library",
         "multi-paxos": "Paxos for a whole log",
     },
