@@ -2,7 +2,7 @@
 
 That proof evaluates them on one node's symbolic state. So each is a conjunction of `all(...)` over
 messages and nodes, with at most one index variable. None reads a history variable of the proof.
-Each is a theorem: it follows from the other lemmas, and none of these has to use it.
+Each is a theorem: it follows from the other lemmas.
 """
 
 from __future__ import annotations
