@@ -27,8 +27,10 @@ if TYPE_CHECKING:
     from impl.runtime.errors import CommandFailed as CommandFailed
     from impl.runtime.errors import DamagedFile as DamagedFile
     from impl.runtime.errors import DiskError as DiskError
+    from impl.runtime.errors import Diverged as Diverged
     from impl.runtime.errors import NotApplied as NotApplied
     from impl.runtime.errors import OutcomeUnknown as OutcomeUnknown
+    from impl.runtime.errors import Outdated as Outdated
     from impl.runtime.errors import Overloaded as Overloaded
     from impl.runtime.errors import ReplicaError as ReplicaError
     from impl.runtime.errors import ResultLost as ResultLost
@@ -75,8 +77,10 @@ _RUNTIME = {
     "CommandFailed": "impl.runtime.errors",
     "DamagedFile": "impl.runtime.errors",
     "DiskError": "impl.runtime.errors",
+    "Diverged": "impl.runtime.errors",
     "NotApplied": "impl.runtime.errors",
     "OutcomeUnknown": "impl.runtime.errors",
+    "Outdated": "impl.runtime.errors",
     "Overloaded": "impl.runtime.errors",
     "ReplicaError": "impl.runtime.errors",
     "ResultLost": "impl.runtime.errors",

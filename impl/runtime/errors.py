@@ -29,6 +29,14 @@ class ResultLost(ReplicaError):
     """The command was applied. This node learned so from a snapshot, which lacks the result."""
 
 
+class Diverged(ReplicaError):
+    """A command had another outcome on this node than on others, so this node has stopped."""
+
+
+class Outdated(ReplicaError):
+    """The cluster uses a version of `apply` that this node's object lacks, so it has stopped."""
+
+
 class DiskError(ReplicaError):
     """The folder cannot be used: it is locked, or a read, a write or a sync has failed."""
 
@@ -42,3 +50,4 @@ class WrongFolder(DiskError):
 
 
 REPLACE_IT = "replace this member by one with a new id and an empty folder"
+MEND_IT = f"start it with the same code as the others, or {REPLACE_IT}"

@@ -17,7 +17,7 @@ DISPUTED = ""
 """In place of a folder's name: two folders have used this id, so neither is accepted."""
 
 
-class Roster(Struct, frozen=True):
+class Roster(Struct, frozen=True, omit_defaults=True):
     """A node's identity, and what it knows of the others."""
 
     cluster: str
@@ -31,6 +31,8 @@ class Roster(Struct, frozen=True):
     """It grows with each start of the node."""
     folders: dict[NodeId, str]
     addresses: dict[NodeId, str]
+    version: int = 0
+    """That of the object's `apply` in this life. 0 in a release without versions and digests."""
 
     def objection(self, other: Roster) -> str:
         """Why two nodes must not work together; empty if they may. Both come to the same result."""

@@ -16,7 +16,7 @@ from types import GeneratorType
 from typing import Any, TypeAlias
 
 from impl.runtime.machine.long_work import LongWork
-from impl.runtime.machine.sessions import Sessions, decode_batch
+from impl.runtime.machine.sessions import Sessions
 from impl.runtime.tasks import Tasks, in_thread
 
 _SLICE = 0.01
@@ -39,27 +39,27 @@ class Applier:
         on_apply: Callable[[Any], object] | None = None,
     ) -> None:
         self.sessions = sessions
-        self.applied_index = 0
         self.applied_bytes = 0
         self.queued_bytes = 0
         self._tasks = tasks
         self._wake = wake
         self._on_apply = on_apply
-        self._queue: deque[bytes | int | Callable[[], object]] = deque()
+        self._queue: deque[bytes | Callable[[], object]] = deque()
         self._steps: Steps | None = None
         self._lent = False
         """Whether a thread has the object."""
         self._context = copy_context()
         """Else `apply` would get the context of whoever woke the loop: its `decimal` precision."""
 
+    @property
+    def applied_index(self) -> int:
+        """The index of the object's state."""
+        return self.sessions.digests.last.index
+
     def add(self, entry: bytes) -> None:
-        """Queue a committed entry."""
+        """Queue the next committed entry, even if it is empty."""
         self._queue.append(entry)
         self.queued_bytes += len(entry)
-
-    def reach(self, index: int) -> None:
-        """What is queued leads to the state at this index."""
-        self._queue.append(index)
 
     def then(self, work: Callable[[], object]) -> None:
         """Queue short work for the event loop. It may return a generator of further `Steps`."""
@@ -123,15 +123,14 @@ class Applier:
         while self._queue and not self._lent:
             item = self._queue.popleft()
             if isinstance(item, bytes):
-                batch = decode_batch(item)
-                for work in self.sessions.apply(batch):
+                commands = 0
+                for work in self.sessions.apply_entry(item):
                     if work is None:
+                        commands += 1
                         self.announce()
                     yield work
                 self.queued_bytes -= len(item)
-                self.applied_bytes += len(item) + _COMMAND_COST * len(batch.commands)
-            elif isinstance(item, int):
-                self.applied_index = item
+                self.applied_bytes += len(item) + _COMMAND_COST * commands
             else:
                 rest = item()
                 if isinstance(rest, GeneratorType):

@@ -4,10 +4,14 @@ A replica numbers its batches of commands, and proposes each until it sees it ap
 next batch of a replica's latest life is applied. So there is one session for each node, and none
 has to expire. A session keeps the results that its node may still wait for: that node may skip
 the entries, and get a snapshot instead.
+
+An entry or a snapshot of version 1 of `apply` has the form that earlier releases read. One of a
+later version has a form that they cannot read, so they stop before it, too.
 """
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from copy import deepcopy
@@ -16,17 +20,25 @@ from typing import Any, Protocol
 
 from msgspec import Struct, msgpack
 
-from impl.runtime.errors import CommandFailed, ReplicaError, ResultLost
-from impl.runtime.machine import parts, values
+from impl.runtime.errors import MEND_IT, CommandFailed, Diverged, Outdated, ReplicaError, ResultLost
+from impl.runtime.machine import outcomes, parts, values
+from impl.runtime.machine.digests import Digests, Mark
 from impl.runtime.machine.long_work import LongWork
 
 MAX_KEPT_RESULT = 4096
 """Bytes. A larger result does not travel in snapshots."""
 _NUMBERS = frozenset({type(None), bool, int, float})
+_VERSIONED = b"\xc1"
+"""No MessagePack begins with this byte. The version follows it in 8 bytes, and then the batch."""
+_MARK = 0
+"""No node has this id. A snapshot has its digest there, where earlier releases overlook it."""
 
 
 class StateMachine(Protocol):
-    """An object that can be replicated. No two of its methods ever run at the same time."""
+    """An object that can be replicated. No two of its methods ever run at the same time.
+
+    It may have an attribute `apply_version`: the highest version of commands that it can run.
+    """
 
     def apply(self, command: Any, /) -> Any:
         """Execute a command, and return its result. Use no clock, chance, file or network."""
@@ -49,7 +61,37 @@ class Batch(Struct, array_like=True):
     commands: list[bytes]
 
 
-decode_batch = msgpack.Decoder(Batch).decode
+_decode_batch = msgpack.Decoder(Batch).decode
+
+
+def encode_batch(batch: Batch, version: int) -> bytes:
+    """The entry for a batch whose commands need this version of `apply`."""
+    data = msgpack.encode(batch)
+    return data if version == 1 else _VERSIONED + version.to_bytes(8) + data
+
+
+def decode_batch(entry: bytes) -> Batch:
+    """The batch in an entry."""
+    return _decode_batch(entry[9:] if entry[:1] == _VERSIONED else entry)
+
+
+def version_of(machine: object) -> int:
+    """The version that an object declares; else 1. Raises ValueError."""
+    version = getattr(machine, "apply_version", 1)
+    if callable(version):  # a method for a command that is named "version"
+        return 1
+    if type(version) is not int or not 0 < version < 2**63:
+        name = f"{type(machine).__name__}.apply_version"
+        raise ValueError(f"{name} must be a positive integer; got {version!r}")
+    return version
+
+
+@dataclass(frozen=True, slots=True)
+class Raised:
+    """An exception of `apply`, in the entry at an index."""
+
+    index: int
+    text: str
 
 
 @dataclass(slots=True)
@@ -71,7 +113,10 @@ class _Session:
 
 
 class Sessions:
-    """The user's object, and the sessions. `answer` gets the results of this life's batches."""
+    """The user's object, and the sessions. `answer` gets the results of this life's batches.
+
+    `verdict` is a digest of the majority, from which this node has differed before.
+    """
 
     def __init__(
         self,
@@ -79,12 +124,30 @@ class Sessions:
         node: int,
         life: int,
         answer: Callable[[int, list[object]], None],
+        verdict: Mark | None = None,
     ) -> None:
         self.machine = machine
+        self.digests = Digests(0, 0, [0])
+        """Its last index is that of the last applied entry."""
+        self.failures: deque[Raised] = deque(maxlen=1024)
+        """The latest exceptions."""
+        self.version_in_use = 1
+        """The highest version of all applied commands."""
+        self._version = version_of(machine)
+        self._verdict = verdict
         self._node = node
         self._life = life
         self._answer = answer
         self._sessions: dict[int, _Session] = {}
+
+    def apply_entry(self, entry: bytes) -> Iterator[LongWork[object] | None]:
+        """Apply the next entry of the log. Raises Outdated before it, or Diverged after it."""
+        if not entry:
+            self._record(0)
+            return iter(())
+        if entry[:1] == _VERSIONED:
+            self._use(int.from_bytes(entry[1:9]), f"index {self.digests.last.index + 1}")
+        return self.apply(decode_batch(entry))
 
     def apply(self, batch: Batch) -> Iterator[LongWork[object] | None]:
         """Apply a batch, if it is the next of its node.
@@ -93,9 +156,12 @@ class Sessions:
         """
         session = self._admit(batch)
         if session is None:
+            self._record(0)
             return
+        index = self.digests.last.index + 1
         is_own = (batch.node, batch.life) == (self._node, self._life)
         results: list[object] = []
+        forms: list[object] = []
         kept = session.kept[batch.number] = []
         for command in batch.commands:
             try:
@@ -108,16 +174,38 @@ class Sessions:
             except Exception as error:
                 text = f"apply raised {_described(error)}"
                 kept.append(text)
+                forms.append(outcomes.of_error(error))
+                self.failures.append(Raised(index, text))
                 result = Failure(CommandFailed(text))
                 result.error.__cause__ = error
             else:
-                kept.append(result if type(result) in _NUMBERS else _kept(result))
-                if is_own and type(result) not in values.SCALARS:
+                kind = type(result)
+                kept.append(result if kind in _NUMBERS else _kept(result))
+                forms.append(result if kind in outcomes.AS_THEY_ARE else outcomes.of_result(result))
+                if is_own and kind not in values.SCALARS:
                     result = copied(result)
             results.append(result)
             yield None
+        self._record(outcomes.checksum(index, forms))
         if is_own:
             self._answer(batch.number, results)
+
+    def _record(self, checksum: int) -> None:
+        self.digests.add(checksum)
+        own = self.digests.last
+        verdict = self._verdict
+        if verdict is None or (verdict.origin, verdict.index) != (own.origin, own.index):
+            return
+        if verdict.digest != own.digest:
+            again = f"differs from the majority at index {own.index} again"
+            raise Diverged(f"node {self._node} {again}; {MEND_IT}")
+
+    def _use(self, version: int, place: str) -> None:
+        if version > self._version:
+            needs = f"{place} needs version {version} of apply"
+            has = f"{type(self.machine).__name__}.apply_version is {self._version}"
+            raise Outdated(f"{needs}, but {has}; start node {self._node} with the newer code")
+        self.version_in_use = max(self.version_in_use, version)
 
     def _admit(self, batch: Batch) -> _Session | None:
         session = self._sessions.get(batch.node)
@@ -133,17 +221,27 @@ class Sessions:
     def snapshot(self) -> Iterator[bytes]:
         """The parts of a snapshot."""
         sessions = {node: [s.life, s.next, s.kept] for node, s in self._sessions.items()}
-        return parts.split([sessions, self.machine.snapshot()])
+        mark = self.digests.last
+        return self._parts(sessions | {_MARK: [mark.origin, mark.index, mark.digest]})
 
     def backup(self) -> Iterator[bytes]:
-        """The parts of a snapshot for a new cluster, which has no sessions."""
-        return parts.split([{}, self.machine.snapshot()])
+        """The parts of a snapshot for a new cluster, which has no sessions and no digest."""
+        return self._parts({})
 
-    def restore(self, snapshot: Iterable[bytes]) -> None:
-        """Take the state and the sessions from the parts of a snapshot."""
-        sessions, state = parts.join(snapshot)
+    def _parts(self, sessions: object) -> Iterator[bytes]:
+        version = [] if self.version_in_use == 1 else [self.version_in_use]
+        return parts.split([sessions, self.machine.snapshot(), *version])
+
+    def restore(self, snapshot: Iterable[bytes], index: int = 0) -> None:
+        """Take the state and the sessions from the parts of the snapshot at an index."""
+        sessions, state, *version = parts.join(snapshot)
+        self._use(max(version, default=1), f"the snapshot at index {index}")
+        mark = Mark(*sessions.pop(_MARK, (index, index, 0)))
+        if mark.index != index:  # an earlier release has carried it over from an older snapshot
+            mark = Mark(index, index, 0)
         self._sessions = {node: _Session(*fields) for node, fields in sessions.items()}
         self.machine.restore(state)
+        self.digests = Digests(mark.origin, index, [mark.digest])
 
     def answer_restored(self) -> None:
         """Answer the batches that were applied within the restored snapshot."""

@@ -12,13 +12,24 @@ from impl.runtime.roster import Roster
 
 
 class Admission:
-    """The present roster. `changed` must have it written with the next Ready, and sent to peers."""
+    """The present roster. `changed` must have it written with the next Ready, and sent to peers.
 
-    def __init__(self, roster: Roster, node: Raft, place: str, changed: Callable[[], None]) -> None:
+    `met` gets the roster of each accepted greeting.
+    """
+
+    def __init__(
+        self,
+        roster: Roster,
+        node: Raft,
+        place: str,
+        changed: Callable[[], None],
+        met: Callable[[Roster], None],
+    ) -> None:
         self.roster = roster
         self._node = node
         self._place = place
         self._changed = changed
+        self._met = met
         self._refusing: set[int] = set()
 
     def greeting(self, receiver: int, for_snapshot: bool = False) -> Greeting:
@@ -40,6 +51,7 @@ class Admission:
         if objection := self.roster.objection(greeting.roster):
             raise BadPeer(objection)
         self.update(self.roster.merged(greeting.roster))
+        self._met(greeting.roster)
 
     def admit_answer(self, peer: int, greeting: Greeting) -> None:
         """The same for a peer that this node has dialed. Only such peers can make it stop.

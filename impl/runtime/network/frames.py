@@ -16,6 +16,9 @@ from impl.raft import Entries
 from impl.raft import messages as raft
 from impl.runtime.roster import NodeId, Roster
 
+_Number: TypeAlias = Annotated[int, Meta(ge=0, le=2**63 - 1)]
+_Digest: TypeAlias = Annotated[int, Meta(ge=0, lt=2**32)]
+
 
 class _Frame(Struct, array_like=True):
     pass
@@ -68,6 +71,21 @@ class HandOver(_Frame, tag=6):
 
 class LogLost(_Frame, tag=7):
     """The leader tells a follower that it lacks entries which it had acknowledged."""
+
+
+class Report(_Frame, tag=8):
+    """The sender's running digests from `first_index` on. Only for a roster with a version."""
+
+    life: int
+    start: _Number
+    """The index of the snapshot from which the sender's state has grown."""
+    origin: _Number
+    first_index: _Number
+    digests: Annotated[list[_Digest], Meta(min_length=1)]
+    confirmed: _Number
+    has_rival: bool
+    wanted: _Number
+    """The sender waits for the receiver's digests up to this index."""
 
 
 class _AppendEntries(_Frame, tag=16):
@@ -126,7 +144,7 @@ class _TimeoutNow(_Frame, tag=23):
 
 _Replication: TypeAlias = _AppendEntries | _AppendReply | _Proposal | _ReadRequest | _ReadReply
 _Election: TypeAlias = _RequestVote | _VoteReply | _TimeoutNow
-_Operation: TypeAlias = Change | HandOver | LogLost
+_Operation: TypeAlias = Change | HandOver | LogLost | Report
 Frame: TypeAlias = Greeting | Offer | Part | Stored | _Operation | _Replication | _Election
 
 _FRAMES: dict[type[raft.Message], type[Frame]] = {

@@ -53,12 +53,14 @@ class Peers:
         tasks: Tasks,
         receive: Callable[[int, Frame], None],
         receive_snapshot: Callable[[int, Connection], Awaitable[None]],
+        connected: Callable[[int], None],
     ) -> None:
         self._dialing = dialing
         self._admission = admission
         self._tasks = tasks
         self._receive = receive
         self._receive_snapshot = receive_snapshot
+        self._connected = connected
         self._id = admission.roster.node
         self._listener = Listener(tasks, self._accept)
         self._wanted: Collection[int] = ()
@@ -139,6 +141,7 @@ class Peers:
                 with closing(await self.dial(peer)) as link.connection:
                     self.send(peer, self._admission.greeting(peer))  # it may have changed since
                     self._note(peer, link, "", logging.INFO)
+                    self._connected(peer)
                     await link.connection.serve(_refuse)
             except OSError as error:
                 level = logging.WARNING if isinstance(error, BadPeer) else logging.INFO

@@ -81,9 +81,9 @@ class BlockingReplica(Generic[M]):
             self.close()
             asyncio.run(self._replica.wait_stopped())
 
-    def submit(self, command: object, *, timeout: float | None = None) -> Any:
+    def submit(self, command: object, *, timeout: float | None = None, version: int = 1) -> Any:
         """Store a command on a majority's disks, apply it once, and return its result."""
-        return self._call(lambda: self._replica.submit(command, timeout=timeout))
+        return self._call(lambda: self._replica.submit(command, timeout=timeout, version=version))
 
     def read(
         self,
@@ -98,6 +98,10 @@ class BlockingReplica(Generic[M]):
     def backup(self, file: AnyPath, *, timeout: float | None = None, stale: bool = False) -> None:
         """Write the state to a file, for `from_backup`."""
         self._call(lambda: self._replica.backup(file, timeout=timeout, stale=stale))
+
+    def snapshot(self, *, timeout: float | None = None) -> int:
+        """Take a snapshot at this node now, and cut its log. Returns the snapshot's index."""
+        return self._call(lambda: self._replica.snapshot(timeout=timeout))
 
     def status(self) -> Status:
         """What this node knows now."""

@@ -1,7 +1,7 @@
 """The commands of this replica's callers, from `submit` to their results.
 
 A command first waits here; if it ends now, it was not applied. Then it is proposed in a batch; from
-now on only its result tells what has happened.
+now on only its result tells what has happened. A result that is in doubt waits for the comparison.
 """
 
 from __future__ import annotations
@@ -12,10 +12,12 @@ from collections.abc import Callable
 from time import monotonic
 from typing import Any
 
-from msgspec import Struct, msgpack
+from msgspec import Struct
 
 from impl.runtime.errors import NotApplied, OutcomeUnknown, Overloaded, ReplicaError
-from impl.runtime.machine.sessions import Batch, Failure
+from impl.runtime.machine.sessions import Batch, Failure, encode_batch
+from impl.runtime.replica.comparison import Comparison
+from impl.runtime.replica.versions import Versions
 
 MAX_COMMAND = 4 << 20
 MAX_PENDING_BYTES = 256 << 20
@@ -30,19 +32,38 @@ class _Call(Struct, gc=False):
     command: bytes
     result: asyncio.Future[Any]
     deadline: float
+    version: int
 
 
 class _Proposed(Struct):
     calls: list[_Call]
     size: int
+    version: int
+
+
+class _Held(Struct):
+    results: list[object]
+    doubted_index: int
 
 
 class Commands:
     """Batches commands, and repeats a batch that has no result after `patience` seconds."""
 
-    def __init__(self, node: int, life: int, max_pending: int, patience: float) -> None:
+    def __init__(
+        self,
+        comparison: Comparison,
+        versions: Versions,
+        node: int,
+        life: int,
+        max_pending: int,
+        patience: float,
+    ) -> None:
         self.waiting: deque[_Call] = deque()
         self.must_repeat = False
+        self.held: dict[int, _Held] = {}
+        """The results of applied batches, until the comparison lets them out."""
+        self._comparison = comparison
+        self._versions = versions
         self._node = node
         self._life = life
         self._max_pending = max_pending
@@ -58,7 +79,7 @@ class Commands:
     def __len__(self) -> int:
         return len(self.waiting) + self._proposed_commands
 
-    def add(self, command: bytes, timeout: float) -> asyncio.Future[Any]:
+    def add(self, command: bytes, timeout: float, version: int) -> asyncio.Future[Any]:
         """Accept an encoded command. Returns its future result."""
         size = len(command)
         if size > MAX_COMMAND:
@@ -66,7 +87,7 @@ class Commands:
         pending = len(self.waiting) + self._proposed_commands
         if pending >= self._max_pending or self._waiting_bytes > MAX_PENDING_BYTES:
             raise Overloaded(f"{pending} commands wait at node {self._node}; submit fewer at once")
-        call = _Call(command, self._loop.create_future(), monotonic() + timeout)
+        call = _Call(command, self._loop.create_future(), monotonic() + timeout, version)
         self.waiting.append(call)
         self._waiting_bytes += size
         if timeout < self._patience:
@@ -83,6 +104,8 @@ class Commands:
         while self.waiting and self._has_room():
             batch = self._take()
             if not batch.calls:
+                if self.waiting and self._must_wait(self.waiting[0]):
+                    return
                 continue
             try:
                 propose(self._entry(self._next, batch))
@@ -102,25 +125,35 @@ class Commands:
         few = self._proposed_commands < _PROPOSED_COMMANDS
         return few and self._proposed_bytes < _PROPOSED_BYTES
 
+    def _must_wait(self, call: _Call) -> bool:
+        """Whether a call's version is undecided. Later calls stay behind it, to keep the order."""
+        return call.version > self._versions.admitted() and not call.result.done()
+
     def _take(self) -> _Proposed:
         calls: list[_Call] = []
         size = 0
+        version = 1
         for _ in range(min(len(self.waiting), _BATCH_COMMANDS)):
             call = self.waiting.popleft()
             if call.result.done():
                 self._waiting_bytes -= len(call.command)
                 continue
+            if call.version > version:
+                if self._must_wait(call):
+                    self.waiting.appendleft(call)
+                    break
+                version = call.version
             calls.append(call)
             size += len(call.command)
             if size >= _BATCH_BYTES:
                 break
         self._waiting_bytes -= size
-        return _Proposed(calls, size)
+        return _Proposed(calls, size, version)
 
     def _entry(self, number: int, batch: _Proposed) -> bytes:
         oldest = next(iter(self._proposed), number)
         commands = [call.command for call in batch.calls]
-        return msgpack.encode(Batch(self._node, self._life, number, oldest, commands))
+        return encode_batch(Batch(self._node, self._life, number, oldest, commands), batch.version)
 
     def answer(self, number: int, results: list[object]) -> None:
         """A batch was applied."""
@@ -128,6 +161,21 @@ class Commands:
             return
         self._progress_at = monotonic()
         self._repeats = 0
+        self._comparison.notice_result()
+        doubted_index = self._comparison.doubted_index()
+        if self._comparison.confirms(doubted_index) and not self.held:
+            self._deliver(number, results)
+        else:
+            self.held[number] = _Held(results, doubted_index)
+
+    def release(self) -> None:
+        """Deliver the held results that are confirmed by now, in their order."""
+        for number, held in list(self.held.items()):
+            if not self._comparison.confirms(held.doubted_index):
+                return
+            self._deliver(number, held.results)
+
+    def _deliver(self, number: int, results: list[object]) -> None:
         for call, result in zip(self._forget(number), results, strict=True):
             if call.result.done():
                 continue
@@ -138,6 +186,7 @@ class Commands:
 
     def _forget(self, number: int) -> list[_Call]:
         batch = self._proposed.pop(number)
+        self.held.pop(number, None)
         self._proposed_commands -= len(batch.calls)
         self._proposed_bytes -= batch.size
         return batch.calls
@@ -146,7 +195,7 @@ class Commands:
         """Repeat the batches if no result has come for too long."""
         now = monotonic()
         is_late = now > self._progress_at + self._patience * min(1 + self._repeats, 4)
-        if self._proposed and is_late and not self.must_repeat:
+        if len(self._proposed) > len(self.held) and is_late and not self.must_repeat:
             self.must_repeat = True
             self._repeats += 1
 

@@ -22,6 +22,7 @@ from impl.runtime.disk.log import Log
 from impl.runtime.disk.writer import Writer
 from impl.runtime.errors import REPLACE_IT, DiskError, ReplicaError, Stopped, WrongFolder
 from impl.runtime.machine.applier import Applier
+from impl.runtime.machine.digests import Mark
 from impl.runtime.machine.sessions import Sessions, StateMachine, decode_batch
 from impl.runtime.network import frames
 from impl.runtime.network.admission import Admission
@@ -29,12 +30,16 @@ from impl.runtime.network.connection import BadPeer
 from impl.runtime.network.peers import Peers
 from impl.runtime.replica.commands import Commands
 from impl.runtime.replica.compaction import Compaction
+from impl.runtime.replica.comparison import Comparison
 from impl.runtime.replica.outbox import Outbox
 from impl.runtime.replica.reads import Reads
 from impl.runtime.replica.recording import Recording
 from impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS, Settings
 from impl.runtime.replica.transfers import Transfers
-from impl.runtime.tasks import Tasks, logger
+from impl.runtime.replica.verdicts import write_verdict
+from impl.runtime.replica.versions import Versions
+from impl.runtime.roster import Roster
+from impl.runtime.tasks import Tasks, in_thread, logger
 
 _MAX_UNAPPLIED = 256 << 20
 """Bytes. A node whose object is further behind takes no more entries or proposals from others."""
@@ -44,7 +49,12 @@ class Driver:
     """One life of a node. At its end, it closes what is in `opened`."""
 
     def __init__(
-        self, machine: StateMachine, settings: Settings, log: Log, opened: ExitStack
+        self,
+        machine: StateMachine,
+        settings: Settings,
+        log: Log,
+        verdict: Mark | None,
+        opened: ExitStack,
     ) -> None:
         roster = log.roster
         assert roster is not None, "the log is open"
@@ -67,38 +77,52 @@ class Driver:
             )
 
         tasks = self.tasks = Tasks(self.stop)
-        limits = (settings.max_pending, settings.election_timeout)
-        self.commands = Commands(self.id, roster.life, *limits)
-        sessions = Sessions(machine, self.id, roster.life, self.commands.answer)
+        sessions = Sessions(machine, self.id, roster.life, self._answer, verdict)
         self.applier = Applier(sessions, tasks, self.wake, settings.on_apply)
-        self.reads = Reads(self.applier, roster.life, *limits)
-        self._compaction = Compaction(log, self.applier, tasks, settings.snapshot_bytes)
+        self.compaction = Compaction(
+            log, self.applier, tasks, settings.snapshot_bytes, self.wake, self._restored
+        )
 
         ticks = (ELECTION_TICKS, HEARTBEAT_TICKS)
         config = Config(self.id, roster.founders, *ticks, dynamic_members=True)
         tracer = None if self._recording is None else self._recording.tracer
-        self.host = RaftHost(config, Random().randrange, lambda: self._compaction, tracer, disk=log)
+        self.host = RaftHost(config, Random().randrange, lambda: self.compaction, tracer, disk=log)
         assert self.host.node is not None, "a new host is up"
         self.node = self.host.node
         """For reading only. Every change goes through the host."""
-        self.applier.reach(self.host.applied_index)
 
-        dialing = settings.dialing
-        self.admission = Admission(roster, self.node, str(settings.folder), self._roster_changed)
+        self._prepare_network(roster)
+        self.comparison = Comparison(
+            self.node, roster.life, sessions, self.peers.send, self.compaction.demand
+        )
+        self.versions = Versions(self.node, sessions, self.peers.problem)
+        limits = (roster.life, settings.max_pending, settings.election_timeout)
+        self.commands = Commands(self.comparison, self.versions, self.id, *limits)
+        self.reads = Reads(self.applier, self.comparison, *limits)
+        self._writer = Writer(log, partial(self._work, written=True), self.stop)
+
+    def _prepare_network(self, roster: Roster) -> None:
+        dialing = self.settings.dialing
+        place = str(self.settings.folder)
+        self.admission = Admission(roster, self.node, place, self._roster_changed, self._meet)
         self._transfers = Transfers(
             self.id,
-            log,
-            tasks,
+            self.log,
+            self.tasks,
             dialing.patience,
             dial=lambda peer: self.peers.dial(peer, for_snapshot=True),
             report=self._happen,
             deliver=self._deliver,
         )
         self.peers: Peers = Peers(
-            dialing, self.admission, tasks, self.receive, self._transfers.receive
+            dialing,
+            self.admission,
+            self.tasks,
+            self.receive,
+            self._transfers.receive,
+            self._connected,
         )
         self._outbox = Outbox(self.peers, self._transfers)
-        self._writer = Writer(log, partial(self._work, written=True), self.stop)
 
     # --- Start and end
 
@@ -135,6 +159,9 @@ class Driver:
             if self.error is None:
                 with suppress(DiskError):
                     self.log.trim()
+            elif (verdict := self.comparison.verdict) is not None:
+                with suppress(DiskError):  # the peers then tell it again at the next start
+                    await in_thread(partial(write_verdict, self.log.folder, verdict))
             self._opened.close()
         finally:
             self.ended.set()
@@ -160,6 +187,8 @@ class Driver:
         for peer in node.members.nodes:
             if peer != self.id and (problem := self.peers.problem(peer)):
                 facts.append(f"cannot reach node {peer} ({problem})")
+        if waiting := self.comparison.obstacle():
+            facts.append(waiting)
         return ", and ".join(facts)
 
     # --- Events
@@ -181,6 +210,8 @@ class Driver:
             self.commands.tick(self.obstacle)
             self.reads.tick(self.obstacle)
             self.peers.want(self.node.members.nodes)
+            if self.ending is None:
+                self.comparison.tick()
 
     def _happen(self, event: events.Event) -> None:
         if self.ending is not None:
@@ -198,6 +229,9 @@ class Driver:
         message = frames.to_message(frame, peer, self.id)
         if message is not None:
             self._deliver(message)
+        elif isinstance(frame, frames.Report):
+            self.comparison.receive(peer, frame)
+            self.wake()
         elif isinstance(frame, frames.Change):
             if self.node.log.configurations.index <= frame.seen_index:
                 with suppress(ProposalRefused, UsageError):  # the caller asks again
@@ -232,6 +266,23 @@ class Driver:
         self.peers.announce()
         self.wake()
 
+    def _meet(self, roster: Roster) -> None:
+        self.comparison.meet(roster)
+        self.versions.meet(roster)
+        self.wake()
+
+    def _connected(self, peer: int) -> None:
+        self.comparison.connected(peer)
+
+    def _answer(self, number: int, results: list[object]) -> None:
+        self.commands.answer(number, results)
+
+    def _restored(self) -> None:
+        self.comparison.restored()
+        self.reads.repeat_held()
+        self.commands.held.clear()  # they may be wrong; the snapshot has the confirmed results
+        self.applier.sessions.answer_restored()
+
     # --- The work that follows
 
     def wake(self) -> None:
@@ -251,12 +302,13 @@ class Driver:
                 self._finish_write()
             self._notice_leader()
             if self.host.writing is None:
-                self._compaction.proceed(self.host, self._is_awaited)
+                self.compaction.proceed(self.host, self._is_awaited, self.comparison.confirms)
                 self._write()  # first alone: results must not wait for the disk of later commands
                 self.applier.run()
                 self._pass_calls()
             else:
                 self.applier.run()
+            self._compare()
             if has_waited:
                 self._outbox.release()
             elif self._outbox.held:
@@ -265,6 +317,17 @@ class Driver:
             self.stop(error)
             if not isinstance(error, Exception):
                 raise
+
+    def _compare(self) -> None:
+        tally = self.comparison.tally
+        trusted = tally.trusted
+        self.comparison.proceed()
+        if self.commands.held:
+            self.commands.release()
+        if self.reads.held:
+            self.reads.release()
+        if tally.trusted > trusted and self.compaction.waits:
+            self.wake()
 
     def _write(self) -> None:
         host = self.host
@@ -282,11 +345,13 @@ class Driver:
 
     def _finish_write(self) -> None:
         host = self.host
-        before = host.applied_index
+        assert host.writing is not None, "a write has begun"
+        committed = host.writing.committed
         self._send(host.handle(events.FinishWrite(self.id)))
-        if host.applied_index > before:
+        if committed is not None:
             host.completed.clear()
-            self.applier.reach(host.applied_index)
+            for entry in committed.commands:
+                self.applier.add(entry)
         while host.answered:
             self.reads.confirm(host.answered.pop())
 

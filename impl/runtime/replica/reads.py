@@ -1,8 +1,12 @@
-"""The reads of this replica's callers. All that wait at one moment share one round of Raft."""
+"""The reads of this replica's callers. All that wait at one moment share one round of Raft.
+
+The answer to a linearizable read is held until the comparison has confirmed the state that it saw.
+"""
 
 from __future__ import annotations
 
 import asyncio
+from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
@@ -12,6 +16,7 @@ from typing import Any
 from impl.runtime.errors import NotApplied, Overloaded
 from impl.runtime.machine.applier import Applier, Steps
 from impl.runtime.machine.long_work import LongWork
+from impl.runtime.replica.comparison import Comparison
 
 
 @dataclass(slots=True, eq=False)
@@ -19,14 +24,23 @@ class _Read:
     query: Callable[[Any], object]
     result: asyncio.Future[Any]
     deadline: float
+    stale: bool
+    index: int = 0
+    """That of the state which the query saw."""
+    value: object = None
+    error: Exception | None = None
 
 
 class Reads:
     """Asks for confirmation, and asks again after `patience` seconds (duty 6)."""
 
-    def __init__(self, applier: Applier, life: int, max_pending: int, patience: float) -> None:
+    def __init__(
+        self, applier: Applier, comparison: Comparison, life: int, max_pending: int, patience: float
+    ) -> None:
         self.waiting: list[_Read] = []
+        self.held: deque[_Read] = deque()
         self._applier = applier
+        self._comparison = comparison
         self._life = life
         self._max_pending = max_pending
         self._patience = patience
@@ -45,7 +59,8 @@ class Reads:
         """Accept a read. Returns its future result."""
         if len(self) >= self._max_pending:
             raise Overloaded(f"{len(self)} reads wait at this node; start fewer at once")
-        read = _Read(query, asyncio.get_running_loop().create_future(), monotonic() + timeout)
+        result = asyncio.get_running_loop().create_future()
+        read = _Read(query, result, monotonic() + timeout, stale)
         self._pending.add(read)
         if stale:
             self._applier.then(partial(self._run, read))
@@ -57,6 +72,7 @@ class Reads:
         """Begin a round if one is due. A read never joins a round that began before it."""
         if self.waiting or (self.must_repeat and self._rounds):
             ask(b"%d.%d" % (self._life, self._next))
+            self._comparison.confirms(self._applier.applied_index)  # to ask in the same round trip
             self._rounds[self._next] = self.waiting
             self.waiting = []
             self._next += 1
@@ -73,23 +89,44 @@ class Reads:
                 self._applier.then(partial(self._run, read))
 
     def _run(self, read: _Read) -> Steps:
-        try:
-            if read.result.done():
-                return
-            result = read.query(self._applier.sessions.machine)
-            if type(result) is LongWork:
-                yield result
-                result = result.result()
-        except Exception as error:
-            if isinstance(error, StopIteration):  # a future cannot hold it
-                error = RuntimeError("the query raised StopIteration")
-            if not read.result.done():
-                read.result.set_exception(error)
-        else:
-            if not read.result.done():  # it may have timed out during long work
-                read.result.set_result(result)
-        finally:
+        if read.result.done():
             self._pending.discard(read)
+            return
+        read.index = self._applier.applied_index
+        read.error = None
+        try:
+            value = read.query(self._applier.sessions.machine)
+            if type(value) is LongWork:
+                yield value
+                value = value.result()
+            read.value = value
+        except StopIteration:  # a future cannot hold it
+            read.error = RuntimeError("the query raised StopIteration")
+        except Exception as error:
+            read.error = error
+        if read.stale or self._comparison.confirms(read.index):
+            self._deliver(read)
+        else:
+            self.held.append(read)
+
+    def release(self) -> None:
+        """Deliver the held answers that are confirmed by now."""
+        while self.held and self._comparison.confirms(self.held[0].index):
+            self._deliver(self.held.popleft())
+
+    def repeat_held(self) -> None:
+        """A snapshot has replaced the state. Nobody can confirm what the queries saw before."""
+        while self.held:
+            self._applier.then(partial(self._run, self.held.popleft()))
+
+    def _deliver(self, read: _Read) -> None:
+        self._pending.discard(read)
+        if read.result.done():  # it may have timed out meanwhile
+            return
+        if read.error is None:
+            read.result.set_result(read.value)
+        else:
+            read.result.set_exception(read.error)
 
     def tick(self, obstacle: Callable[[], str]) -> None:
         """Notice lost rounds and timeouts."""
@@ -108,6 +145,7 @@ class Reads:
                 read.result.set_exception(error)
         self._pending = {read for read in self._pending if not read.result.done()}
         self.waiting = [read for read in self.waiting if read in self._pending]
+        self.held = deque(read for read in self.held if read in self._pending)
         for number, reads in list(self._rounds.items()):
             if self._pending.isdisjoint(reads):
                 del self._rounds[number]

@@ -12,18 +12,18 @@ from typing import Any, Generic, Self, TypeVar, Unpack
 
 from msgspec.structs import replace
 
-from impl.runtime.errors import NotApplied, Stopped
+from impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError, Stopped
 from impl.runtime.machine import claims, parts, values
 from impl.runtime.machine.long_work import LongWork
-from impl.runtime.machine.sessions import StateMachine
+from impl.runtime.machine.sessions import StateMachine, version_of
 from impl.runtime.replica import changes, settings
+from impl.runtime.replica.backups import back_up, backup_path
 from impl.runtime.replica.changes import Wish
-from impl.runtime.replica.compaction import write_backup
 from impl.runtime.replica.driver import Driver
 from impl.runtime.replica.opening import open_log
-from impl.runtime.replica.salvaging import backup_path
 from impl.runtime.replica.settings import AnyPath, Options, Settings
 from impl.runtime.replica.status import Status, status_of
+from impl.runtime.replica.verdicts import read_verdict
 from impl.runtime.tasks import in_thread
 
 M = TypeVar("M", bound=StateMachine)
@@ -59,6 +59,7 @@ class Replica(Generic[M]):
         settings.check_options(options)
         self._settings = Settings(id, members, folder, **options)
         self._machine = machine
+        self._version = version_of(machine)
         self._driver: Driver | None = None
         self._thread: int | None = None
         self._is_closing = False
@@ -76,6 +77,7 @@ class Replica(Generic[M]):
 
         Raises:
             DiskError: The folder is locked, damaged, or not this node's.
+            Outdated: The folder's snapshot needs a later version of `apply`.
             ReplicaError: The port is taken, or a node that joins reaches no member.
         """
         if self._thread is not None:
@@ -94,9 +96,10 @@ class Replica(Generic[M]):
         await in_thread(self._try_snapshot)
         opened = ExitStack()
         try:
-            log = await open_log(self._settings, opened)
+            log = await open_log(self._settings, self._version, opened)
+            verdict = await in_thread(partial(read_verdict, log.folder))
             self._last_index_at_start = log.storage.last_index()
-            driver = self._driver = Driver(self._machine, self._settings, log, opened)
+            driver = self._driver = Driver(self._machine, self._settings, log, verdict, opened)
         except BaseException:
             opened.close()
             raise
@@ -141,23 +144,52 @@ class Replica(Generic[M]):
 
     # --- The object
 
-    async def submit(self, command: object, *, timeout: float | None = None) -> Any:
+    async def submit(
+        self, command: object, *, timeout: float | None = None, version: int = 1
+    ) -> Any:
         """Store a command on a majority's disks, apply it once, and return what `apply` returns.
 
         The commands of one replica are applied in the order of the calls. A cancelled command
-        may still be applied, but never after a later one.
+        may still be applied, but never after a later one. `version` is the `apply_version` that
+        the command needs. The first such command is refused unless every member has it.
 
         Raises:
             NotApplied: The command was not applied, and never will be.
             OutcomeUnknown: It was proposed, but no result came in time.
             CommandFailed: `apply` raised an exception.
             ResultLost: It was applied, but the result is not known here.
-            TypeError, ValueError: It is no plain value, or larger than 4 MiB.
+            TypeError, ValueError: It is no plain value, or larger than 4 MiB, or this node's object
+                lacks the version.
         """
         driver = self._running()
-        result = driver.commands.add(values.encode(command), self._seconds(timeout))
+        data = values.encode(command)
+        seconds = self._seconds(timeout)
+        if version == 1:
+            result = driver.commands.add(data, seconds, 1)
+        else:
+            result = self._submit_versioned(driver, data, seconds, version)
         driver.wake()
         return await result
+
+    def _submit_versioned(
+        self, driver: Driver, command: bytes, seconds: float, version: int
+    ) -> asyncio.Future[Any]:
+        settings.check_number("version", version)
+        if version > self._version:
+            has = f"{type(self._machine).__name__}.apply_version is {self._version}"
+            raise ValueError(f"the command has version {version}, but {has}; raise that first")
+        result = driver.commands.add(command, seconds, version)
+        if version > driver.versions.admitted():
+            try:
+                # After a read, this node knows of all members that were added anywhere.
+                decided = driver.reads.add(
+                    lambda _: driver.versions.decide(version, result), seconds, stale=False
+                )
+            except NotApplied:
+                result.cancel()
+                raise
+            result.add_done_callback(lambda _: decided.cancel() or decided.exception())
+        return result
 
     async def read(
         self,
@@ -187,13 +219,41 @@ class Replica(Generic[M]):
             fix = "wait for a leader, or stop the node and call ionian.salvage"
             raise NotApplied(f"node {driver.id} has not applied its log since its start; {fix}")
         await self.read(lambda _: None, timeout=timeout, stale=stale)
-        writing = driver.applier.lend(
-            partial(write_backup, driver.applier.sessions, path), vital=False
-        )
+        work = back_up(driver, path, self._seconds(timeout), stale)
+        writing = driver.tasks.spawn(work, vital=False)
         await asyncio.wait([writing])
         if writing.cancelled():
             driver.check_running()
         writing.result()
+
+    async def snapshot(self, *, timeout: float | None = None) -> int:
+        """Take a snapshot at this node now, and cut its log. Returns the snapshot's index.
+
+        This node never applies a command again that was acknowledged before the call.
+
+        Raises:
+            NotApplied: No leader was reached in time.
+            OutcomeUnknown: The snapshot was begun, but did not end in time.
+            ReplicaError: The object's `snapshot` raised the exception in `__cause__`.
+        """
+        driver, deadline = await self._catch_up(timeout)
+        compaction = driver.compaction
+        index = driver.applier.applied_index
+        earlier_failure = compaction.failure
+
+        def has_ended() -> bool:
+            return driver.log.snapshot_index >= index or compaction.failure is not earlier_failure
+
+        compaction.demand(index)
+        driver.wake()
+        try:
+            await changes.until(driver, has_ended, deadline)
+        except NotApplied as error:
+            raise OutcomeUnknown(f"the snapshot may still be taken; {error}") from error.__cause__
+        if driver.log.snapshot_index < index:
+            failed = f"{type(self._machine).__name__}.snapshot() failed: {compaction.failure!r}"
+            raise ReplicaError(failed) from compaction.failure
+        return driver.log.snapshot_index
 
     # --- The cluster
 

@@ -10,10 +10,11 @@ from impl.runtime.disk import snapshots
 from impl.runtime.disk.log import NAME
 from impl.runtime.errors import DiskError
 from impl.runtime.machine import claims
-from impl.runtime.machine.sessions import Sessions, StateMachine, decode_batch
-from impl.runtime.replica.compaction import write_backup
+from impl.runtime.machine.sessions import Sessions, StateMachine
+from impl.runtime.replica.backups import Draft, backup_path
 from impl.runtime.replica.opening import read_folder
 from impl.runtime.replica.settings import AnyPath, check_methods
+from impl.runtime.replica.verdicts import read_verdict
 
 
 def salvage(machine: StateMachine, folder: AnyPath, file: AnyPath) -> None:
@@ -21,6 +22,8 @@ def salvage(machine: StateMachine, folder: AnyPath, file: AnyPath) -> None:
 
     It lacks commands that never reached this node, and may hold some whose outcome was unknown.
     The folder is not changed. Raises DiskError if it is locked, damaged or has no log.
+    Raises Outdated if the object's version is too low, and Diverged if the node has differed from
+    the majority and the object repeats that mistake.
     """
     check_methods(machine)
     source = Path(folder)
@@ -28,22 +31,17 @@ def salvage(machine: StateMachine, folder: AnyPath, file: AnyPath) -> None:
     if not (source / NAME).exists():
         raise DiskError(f"{source / NAME} is missing; name the folder of a node")
     with ExitStack() as opened:
-        storage = read_folder(source, opened).storage
+        log = read_folder(source, opened)
+        assert log.roster is not None, "the folder has a log"
+        storage = log.storage
         claims.claim(machine)
-        sessions = Sessions(machine, node=0, life=0, answer=lambda *_: None)
+        sessions = Sessions(machine, log.roster.node, 0, lambda *_: None, read_verdict(log.folder))
         snapshot = storage.snapshot()
         if snapshot is not None:
-            sessions.restore(snapshots.parts_of(source / snapshot.state.decode()))
+            parts = snapshots.parts_of(source / snapshot.state.decode())
+            sessions.restore(parts, snapshot.last_index)
         entries = storage.entries(storage.first_index(), storage.last_index())
-        for entry in filter(None, map(without_members, entries.commands)):
-            for _ in sessions.apply(decode_batch(entry)):
+        for entry in map(without_members, entries.commands):
+            for _ in sessions.apply_entry(entry):
                 pass
-        write_backup(sessions, target)
-
-
-def backup_path(file: AnyPath, folder: Path) -> Path:
-    """Where a backup goes. Raises ValueError if it could replace a file of the node."""
-    path = Path(file).resolve()
-    if path.is_dir() or path.parent == folder.resolve():
-        raise ValueError(f"cannot back up to {file}; name a file outside the replica's folder")
-    return path
+        Draft(sessions, target, opened).writer.finish()

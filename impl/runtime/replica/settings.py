@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from os import PathLike
 from typing import Any, TypeAlias, TypedDict
 
+from impl.runtime.machine.sessions import version_of
 from impl.runtime.network.endpoints import TLS, Endpoints
 from impl.runtime.network.peers import Dialing
 
@@ -147,3 +148,4 @@ def check_methods(machine: object) -> None:
         if not hasattr(machine, name):
             raise TypeError(f"{method} is missing; a replica needs apply, snapshot and restore")
         check_function(method, getattr(machine, name))
+    version_of(machine)

@@ -33,7 +33,7 @@ class Status:
     pending: int
     """The commands and reads that wait here."""
     error: str | None
-    """What has stopped the node."""
+    """What has stopped the node. Also a difference from other nodes that no majority decides."""
 
 
 def status_of(driver: Driver) -> Status:
@@ -47,6 +47,9 @@ def status_of(driver: Driver) -> Status:
         role = "stopped"
     elif node.id not in voters:
         role = "learner" if node.id in members else "outsider"
+    error = driver.comparison.problem if driver.ending is None else ""
+    if driver.error is not None:
+        error = str(driver.error) or repr(driver.error)
     return Status(
         id=node.id,
         role=role,
@@ -62,5 +65,5 @@ def status_of(driver: Driver) -> Status:
         snapshot_index=driver.log.snapshot_index,
         match_index={p.id: p.match_index for p in node.followers},
         pending=len(driver.commands) + len(driver.reads),
-        error=None if driver.error is None else str(driver.error) or repr(driver.error),
+        error=error or None,
     )

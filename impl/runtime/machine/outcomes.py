@@ -1,0 +1,132 @@
+"""What a command did, in a form that is equal on all nodes where it did the same.
+
+A false alarm stops a healthy node. So only values count here: no address, `repr` or `hash()`, no
+order of a set or dict, and no text of an exception. Nor does the kind of a container count, since
+a correct `restore` may bring a list back in place of a deque.
+
+Nodes of different releases compare these forms, so they must never change.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import math
+from collections import deque
+from collections.abc import Collection
+from datetime import UTC, date, datetime, time, timedelta
+from decimal import Decimal
+from enum import Enum
+from fractions import Fraction
+from hashlib import blake2b
+from pathlib import PurePath
+from typing import Any
+from uuid import UUID
+
+from msgspec import Struct, msgpack
+
+from impl.runtime.machine import values
+
+AS_THEY_ARE = frozenset({type(None), bool, int, str, bytes})
+"""A result of these types is its own form. Not so a float: processors differ in their NaNs."""
+
+_MAX_ITEMS = 1 << 16
+"""Bounds the work for one result, even for a graph with many paths to the same object."""
+_MAX_DEPTH = 16
+_KNOWN_BY_TEXT = (Decimal, Fraction, UUID, date, time, timedelta, PurePath)
+_encode = msgpack.Encoder().encode
+
+
+def of_result(result: object) -> object:
+    """The form of a result. Later commands cannot change it."""
+    return _form(result, _MAX_ITEMS, ())
+
+
+def of_error(error: Exception) -> object:
+    """The form of an exception that `apply` raised."""
+    return ["raised", type(error).__name__]
+
+
+def checksum(index: int, forms: list[object]) -> int:
+    """A number of 32 bits for the forms of one entry's commands."""
+    return int.from_bytes(blake2b(_bytes([index, forms]), digest_size=4).digest())
+
+
+def _form(value: Any, room: int, around: tuple[int, ...]) -> object:
+    if type(value) in AS_THEY_ARE:
+        return value
+    if isinstance(value, float):
+        return ["nan"] if math.isnan(value) else float(value)
+    if id(value) in around or len(around) >= _MAX_DEPTH:
+        return ["nested"]
+    try:
+        return _form_by_kind(value, room, (*around, id(value)))
+    except MemoryError:
+        raise
+    except Exception:  # from a method of the user's class; the command itself has succeeded
+        return ["object", type(value).__name__]
+
+
+def _form_by_kind(value: Any, room: int, around: tuple[int, ...]) -> object:
+    if isinstance(value, list | tuple | deque):
+        return ["sequence", len(value), _forms(value, room, around)]
+    if isinstance(value, dict):
+        keys = _forms(value.keys(), room // 2, around)
+        items = zip(keys, _forms(value.values(), room // 2, around), strict=True)
+        return ["dict", len(value), sorted([_bytes([key, item]) for key, item in items])]
+    if isinstance(value, set | frozenset):
+        return ["set", len(value), sorted(map(_bytes, _forms(value, room, around)))]
+    if isinstance(value, Struct) or dataclasses.is_dataclass(value):
+        return ["record", type(value).__name__, _forms(_fields(value), room, around)]
+    return _form_of_atom(value)
+
+
+def _forms(items: Collection[object], room: int, around: tuple[int, ...]) -> list[object]:
+    """Each item gets an equal share of the room, so their order does not decide what is seen."""
+    if len(items) > room:
+        return []
+    if AS_THEY_ARE.issuperset(map(type, items)):
+        return list(items)
+    share = room // len(items)
+    return [_form(item, share, around) for item in items]
+
+
+def _fields(record: Any) -> list[object]:
+    """What `==` would look at."""
+    if isinstance(record, Struct):
+        names = list(record.__struct_fields__) if record.__struct_config__.eq else []
+    else:
+        fields = dataclasses.fields(record) if record.__dataclass_params__.eq else ()
+        names = [field.name for field in fields if field.compare]
+    return [getattr(record, name) for name in names]
+
+
+def _form_of_atom(value: object) -> object:
+    if isinstance(value, int):
+        return int(value)
+    if isinstance(value, str):
+        return str.__str__(value)
+    if isinstance(value, bytes | bytearray):
+        return bytes(value)
+    if isinstance(value, Enum):
+        return ["member", value.name]
+    if isinstance(value, datetime) and value.utcoffset() is not None:
+        return ["text", str(value.astimezone(UTC))]  # machines differ in their time zones
+    if isinstance(value, _KNOWN_BY_TEXT):
+        return ["text", str(value)]
+    return ["object", type(value).__name__]
+
+
+def _bytes(form: object) -> bytes:
+    try:
+        return _encode(form)
+    except (OverflowError, UnicodeEncodeError):  # rare, so only now look at each item
+        return _encode(_encodable(form))
+
+
+def _encodable(form: object) -> object:
+    """MessagePack has no large integers, and no strings with half a surrogate pair."""
+    if isinstance(form, list):
+        return list(map(_encodable, form))
+    if isinstance(form, str):
+        return ["str", form.encode(errors="surrogatepass")]
+    return ["int", values.encode(form)] if isinstance(form, int) else form

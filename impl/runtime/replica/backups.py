@@ -1,0 +1,68 @@
+"""Writes backups: of a running node, once a majority has confirmed its state."""
+
+from __future__ import annotations
+
+from contextlib import ExitStack, closing
+from pathlib import Path
+from time import monotonic
+
+from impl.runtime.disk import snapshots
+from impl.runtime.disk.files import Folder
+from impl.runtime.disk.snapshots import SnapshotWriter
+from impl.runtime.machine.sessions import Sessions
+from impl.runtime.replica.changes import until
+from impl.runtime.replica.driver import Driver
+from impl.runtime.replica.settings import AnyPath
+from impl.runtime.tasks import in_thread
+
+
+def backup_path(file: AnyPath, folder: Path) -> Path:
+    """Where a backup goes. Raises ValueError if it could replace a file of the node."""
+    path = Path(file).resolve()
+    if path.is_dir() or path.parent == folder.resolve():
+        raise ValueError(f"cannot back up to {file}; name a file outside the replica's folder")
+    return path
+
+
+class Draft:
+    """The object's state in a file that has no name yet. An error here does not concern the log."""
+
+    def __init__(self, sessions: Sessions, path: Path, opened: ExitStack) -> None:
+        self.digests = sessions.digests
+        self.index = self.digests.last.index
+        folder = opened.enter_context(closing(Folder(path.parent)))
+        writer = SnapshotWriter(folder, path.name, snapshots.BACKUP)
+        self.writer = opened.enter_context(closing(writer))
+        writer.add(sessions.backup())
+
+
+async def back_up(driver: Driver, path: Path, seconds: float, stale: bool) -> None:
+    """Write a durable backup. Raises NotApplied if it is not confirmed within the seconds."""
+    while not await _attempt(driver, path, seconds, stale):
+        pass
+
+
+async def _attempt(driver: Driver, path: Path, seconds: float, stale: bool) -> bool:
+    """False if a snapshot has replaced the state, so that the draft can never be confirmed."""
+    comparison = driver.comparison
+    sessions = driver.applier.sessions
+    drafts: list[Draft] = []
+
+    def is_replaced() -> bool:
+        return drafts[0].digests is not sessions.digests
+
+    def is_settled() -> bool:
+        # A stale backup is for a cluster without a majority, where nobody could confirm it.
+        is_alone = stale and not driver.reaches_leader()
+        index = drafts[0].index
+        needed = min(index, comparison.doubted_index()) if is_alone else index
+        driver.wake()
+        return is_replaced() or comparison.confirms(needed)
+
+    with ExitStack() as opened:
+        await driver.applier.lend(lambda: drafts.append(Draft(sessions, path, opened)), vital=False)
+        await until(driver, is_settled, monotonic() + seconds)
+        if is_replaced():
+            return False
+        await in_thread(drafts[0].writer.finish)
+    return True

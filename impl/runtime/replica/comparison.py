@@ -1,0 +1,237 @@
+"""Exchanges reports with the peers, and says which states of the object may be shown.
+
+Reports leave with each tick, so a stream of commands pays next to nothing for them. A read, a
+snapshot or a backup needs its index confirmed; the peers are then asked to report at once.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from impl.raft import Raft
+from impl.runtime.errors import MEND_IT, Diverged
+from impl.runtime.machine.digests import Mark
+from impl.runtime.machine.sessions import Sessions
+from impl.runtime.network.frames import Report
+from impl.runtime.replica.settings import ELECTION_TICKS
+from impl.runtime.replica.tally import Difference, Tally
+from impl.runtime.roster import Roster
+from impl.runtime.tasks import logger
+
+_KEPT = 1 << 13
+"""A node keeps so many digests beyond its own needs, so that a peer can find where they part."""
+
+
+@dataclass
+class _Partner:
+    """A peer whose release has digests."""
+
+    told: int = -1
+    """The last index that was reported to it; -1 if it needs all that is kept."""
+    told_confirmed: int = 0
+    """A peer that reaches no majority itself depends on what this node has confirmed."""
+    wants: int = 0
+
+
+class Comparison:
+    """One node's part. `proceed` and `tick` raise Diverged if the node must stop."""
+
+    def __init__(
+        self,
+        node: Raft,
+        life: int,
+        sessions: Sessions,
+        send: Callable[[int, Report], None],
+        demand_snapshot: Callable[[int], None],
+    ) -> None:
+        self.tally = Tally(node.id, sessions.digests)
+        self.verdict: Mark | None = None
+        """After Diverged: the digest of the majority, if there is one."""
+        self.problem = ""
+        """A dispute that has lasted for an election timeout, in words."""
+        self._node = node
+        self._life = life
+        self._sessions = sessions
+        self._send = send
+        self._demand_snapshot = demand_snapshot
+        self._lives: defaultdict[int, int] = defaultdict(int)
+        self._partners: dict[int, _Partner] = {}
+        self._replayed = node.log.last_index
+        """Up to here, this life has applied what other code may have applied first."""
+        self._has_result = False
+        self._wanted = self._asked = 0
+        self._counted: Mark | None = None
+        """The last digest at the last count; None if a peer has said something since."""
+        self._ticks = self._disputed_ticks = 0
+
+    # --- What may be shown
+
+    def confirms(self, index: int) -> bool:
+        """Whether the state at an index may be shown. If not, the peers are asked."""
+        if index <= self.tally.trusted:
+            return True
+        self._wanted = max(self._wanted, index)
+        return False
+
+    def doubted_index(self) -> int:
+        """What must be confirmed before a command's result is shown.
+
+        To wait for every result would add a round trip to each command. So results wait only for
+        the usual causes of a difference: an exception, and a log that other code may replay.
+        """
+        applied = self._sessions.digests.last.index
+        if self.tally.dispute is not None:
+            return applied
+        failures = self._sessions.failures
+        return max(min(applied, self._replayed), failures[-1].index if failures else 0)
+
+    def notice_result(self) -> None:
+        """A command of this life was applied. All before the first one counts as replayed."""
+        if not self._has_result:
+            self._has_result = True
+            self._replayed = max(self._replayed, self._sessions.digests.last.index)
+
+    def obstacle(self) -> str:
+        """Why calls may wait for the comparison; empty if they do not."""
+        if self.tally.dispute is not None:
+            return self._undecided(self.tally.dispute)
+        if self._wanted > self.tally.trusted:
+            return f"waits for a majority to apply index {self._wanted} with the same outcome"
+        return ""
+
+    # --- Events
+
+    def meet(self, roster: Roster) -> None:
+        """A peer's greeting was accepted."""
+        peer = roster.node
+        if roster.life > self._lives[peer]:
+            self._lives[peer] = roster.life
+            self._partners.pop(peer, None)
+            has_digests = roster.version > 0
+            if has_digests:  # an earlier release closes the connection at a frame it does not know
+                self._partners[peer] = _Partner()
+            self.tally.meet(peer, has_digests)
+            self._counted = None
+
+    def connected(self, peer: int) -> None:
+        """There is a new connection to a peer. All that was sent before may be lost."""
+        if peer in self._partners:
+            self._partners[peer].told = -1
+            self._report(peer)
+
+    def receive(self, peer: int, report: Report) -> None:
+        """Take a peer's report."""
+        if report.life == self._lives[peer] and peer in self._partners:
+            self._partners[peer].wants = report.wanted
+            self.tally.hear(peer, report)
+            self._counted = None
+
+    def restored(self) -> None:
+        """The object has the state of a snapshot."""
+        self.tally.begin(self._sessions.digests)
+        self._counted = None
+        self._report_anew()
+
+    def proceed(self) -> None:
+        """Count and report, as far as a call here or at a peer waits for it."""
+        is_waiting = self._wanted > self.tally.trusted
+        if self._counted is None or (is_waiting and self._counted is not self.tally.own.last):
+            self._count()
+        must_ask = self._wanted > max(self._asked, self.tally.trusted)
+        self._asked = self._wanted
+        applied = self.tally.own.last.index
+        for peer, partner in self._partners.items():
+            is_owed = partner.told < partner.wants and partner.told < applied
+            if is_owed or (must_ask and peer in self._node.voters.nodes):
+                self._report(peer)
+
+    def tick(self) -> None:
+        """Count, and tell the members what is new. Now and then, repeat what may be lost."""
+        self._count()
+        self._ticks += 1
+        own = self.tally.own
+        for peer in self._partners.keys() & self._node.members.nodes:
+            partner = self._partners[peer]
+            is_new = partner.told < own.last.index or partner.told_confirmed < self.tally.confirmed
+            if is_new or self._ticks % ELECTION_TICKS == 0:
+                self._report(peer)
+        if len(own) > 2 * _KEPT:
+            own.forget_before(min(self.tally.trusted, own.last.index - _KEPT))
+        self._notice_dispute()
+
+    def _notice_dispute(self) -> None:
+        dispute = self.tally.dispute
+        self._disputed_ticks = 0 if dispute is None else self._disputed_ticks + 1
+        if dispute is not None and self._disputed_ticks == ELECTION_TICKS:
+            self.problem = f"node {self._node.id} {self._undecided(dispute)}"
+            logger.error("%s", self.problem)
+
+    def _count(self) -> None:
+        tally = self.tally
+        origin = tally.own.last.origin
+        difference = tally.count(self._node.voters)
+        self._counted = tally.own.last
+        if difference is not None:
+            self.verdict = difference.majority
+            tally.dispute = difference
+            self._report_anew()  # without a majority, the peers need this to notice the split
+            raise Diverged(self._final(difference))
+        if tally.dispute is None:
+            self.problem = ""
+        if tally.own.last.origin != origin:
+            # Else each start would adopt the origin anew, and overlook what the replay did.
+            self._demand_snapshot(max(tally.own.last.index, tally.start + 1))
+            self._report_anew()
+
+    # --- Reports
+
+    def _report_anew(self) -> None:
+        for peer in self._partners.keys() & self._node.members.nodes:
+            self.connected(peer)
+
+    def _report(self, peer: int) -> None:
+        partner = self._partners[peer]
+        tally = self.tally
+        own = tally.own
+        first_index = max(partner.told, own.first_index, own.last.index - 2 * _KEPT)
+        partner.told = own.last.index
+        partner.told_confirmed = tally.confirmed
+        report = Report(
+            life=self._life,
+            start=tally.start,
+            origin=own.last.origin,
+            first_index=first_index,
+            digests=own.since(first_index),
+            confirmed=tally.confirmed,
+            has_rival=tally.dispute is not None,
+            wanted=self._wanted if self._wanted > tally.trusted else 0,
+        )
+        self._send(peer, report)
+
+    # --- Words
+
+    def _final(self, difference: Difference) -> str:
+        node = f"node {self._node.id}"
+        if difference.majority is not None:
+            return f"{node} differs from the majority {self._where(difference)}; {MEND_IT}"
+        split = f"{node} differs from {_named(difference.peers)} {self._where(difference)}"
+        fix = "make apply deterministic, and start all nodes with the same code"
+        return f"{split}, and cannot be in a majority; {fix}"
+
+    def _undecided(self, dispute: Difference) -> str:
+        split = f"differs from {_named(dispute.peers)} {self._where(dispute)}"
+        fix = "start the voters that are down, or restart the wrong node with the right code"
+        return f"{split}, and no majority decides; {fix}"
+
+    def _where(self, difference: Difference) -> str:
+        if not difference.is_exact:
+            return f"at index {difference.index} or before (apply had another outcome)"
+        texts = [each.text for each in self._sessions.failures if each.index == difference.index]
+        cause = f"here, {texts[0]}" if texts else "apply had another outcome"
+        return f"at index {difference.index} ({cause})"
+
+
+def _named(nodes: tuple[int, ...]) -> str:
+    return " and ".join(f"node {node}" for node in nodes)

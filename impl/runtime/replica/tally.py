@@ -1,0 +1,182 @@
+"""Counts which nodes did the same as this one. `spec/comparison.py` is its spec.
+
+Each node reports its running digests to all members. An index is *confirmed* here once a majority
+of the voters has the same digest there as this node, or once a node with the same digest says that
+it is confirmed. A node stops when it differs from a confirmed digest, or from so many voters that
+it cannot be in a majority. Until then, a voter that differs is a *rival*: more voters must speak.
+
+During an upgrade, some voters cannot be compared: their release has no digests, or their digests
+have another origin. They *abstain*. While there is no rival, they count for this node, since the
+cluster must go on. What rests on them is `trusted`, but it is never reported as confirmed.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from dataclasses import dataclass
+
+from impl.raft.quorum import Voters
+from impl.runtime.machine.digests import Digests, Mark
+from impl.runtime.network.frames import Report
+
+_MAX_AHEAD = 1 << 16
+"""How many digests of one peer wait for this node to apply their entries."""
+
+
+@dataclass(frozen=True)
+class Difference:
+    """Where this node's digests part from those of some peers."""
+
+    peers: tuple[int, ...]
+    index: int
+    is_exact: bool
+    """If not, one side lacks the digests before `index`, so the cause may lie earlier."""
+    majority: Mark | None = None
+    """The digest of a majority, if one is known."""
+
+
+@dataclass
+class _Witness:
+    """What a peer has reported since it last started, restored a snapshot or changed its origin."""
+
+    report: Report
+    digests: Digests
+    matched: int = -1
+    """The highest index at which it is known to have this node's digest."""
+    differs_at: int | None = None
+
+
+class Tally:
+    """The view of one node. It does no I/O."""
+
+    def __init__(self, node: int, own: Digests) -> None:
+        self._id = node
+        self._witnesses: dict[int, _Witness] = {}
+        self._without_digests: set[int] = set()
+        self.begin(own)
+
+    def begin(self, own: Digests) -> None:
+        """The object has the state of a snapshot. Only confirmed states get into snapshots."""
+        self.own = own
+        self.start = self.confirmed = self.trusted = own.first_index
+        self.dispute: Difference | None = None
+        """The difference from the rivals, while there are any."""
+        for witness in self._witnesses.values():
+            witness.matched = -1
+            witness.differs_at = None
+
+    def meet(self, peer: int, has_digests: bool) -> None:
+        """A peer has started, perhaps with other code. What it said before counts no more."""
+        self._witnesses.pop(peer, None)
+        self._without_digests.discard(peer)
+        if not has_digests:
+            self._without_digests.add(peer)
+
+    def hear(self, peer: int, report: Report) -> None:
+        """Take a report from the peer's present life."""
+        witness = self._witnesses.get(peer)
+        run = Digests(report.origin, report.first_index, report.digests)
+        if witness is None or not _continues(witness.report, report):
+            self._witnesses[peer] = _Witness(report, run)
+            return
+        witness.report = report
+        known = witness.digests
+        next_index = known.last.index + 1
+        if run.first_index <= next_index and len(known) < _MAX_AHEAD:
+            known.extend(report.digests[next_index - run.first_index :])
+        elif known.last.index <= self.own.last.index:
+            # Not earlier: a node that always lags would never reach the digests that it keeps.
+            witness.digests = run
+
+    def count(self, voters: Voters) -> Difference | None:
+        """Bring all up to date. Returns the reason if this node must stop."""
+        if self.dispute is None:
+            self._adopt_earliest_origin()
+        for witness in self._witnesses.values():
+            self._compare(witness)
+        # This comes before the votes. Else two nodes that replay the log with other code could
+        # outvote the last node that still has what was acknowledged.
+        if overruled := self._overruled():
+            return overruled
+        reached = dict.fromkeys(voters.nodes, -1)
+        for peer, witness in self._witnesses.items():
+            reached[peer] = witness.matched
+            self.confirmed = max(self.confirmed, min(witness.matched, witness.report.confirmed))
+        reached[self._id] = self.own.last.index
+        by_majority = voters.reached_by_quorum(reached)
+        self.confirmed = self.trusted = max(self.confirmed, by_majority)
+        self.dispute = self._dispute(voters, by_majority)
+        if self.dispute is not None:
+            others = set(voters.nodes) - set(self.dispute.peers)
+            return None if voters.is_quorum(others) else self.dispute
+        if abstaining := self._abstaining():
+            reached |= dict.fromkeys(abstaining, self.own.last.index)
+            self.trusted = max(self.confirmed, voters.reached_by_quorum(reached))
+        return None
+
+    def _abstaining(self) -> set[int]:
+        origin = self.own.last.origin
+        apart = {peer for peer, w in self._witnesses.items() if w.report.origin != origin}
+        return self._without_digests | apart
+
+    def _adopt_earliest_origin(self) -> None:
+        for witness in self._witnesses.values():
+            # The digest of a node with a rival may hold its mistake. To adopt it would hide that.
+            if witness.report.origin >= self.own.last.origin or witness.report.has_rival:
+                continue
+            # From the first shared index on, all is compared.
+            shared = self.own.shared_with(witness.digests)
+            if shared and (mark := witness.digests.at(shared[0])):
+                self.own.adopt(mark)
+
+    def _compare(self, witness: _Witness) -> None:
+        theirs = witness.digests
+        shared = self.own.shared_with(theirs)
+        if not shared or theirs.last.origin != self.own.last.origin:
+            return
+
+        def differs(index: int) -> bool:
+            return theirs.at(index) != self.own.at(index)
+
+        if not differs(shared[-1]):
+            witness.matched = max(witness.matched, shared[-1])
+            theirs.forget_before(witness.matched)
+        elif witness.differs_at is None:
+            witness.differs_at = shared[bisect_left(shared, True, key=differs)]
+            if witness.differs_at > shared[0]:
+                witness.matched = witness.differs_at - 1
+
+    def _overruled(self) -> Difference | None:
+        for peer, witness in self._witnesses.items():
+            index = witness.differs_at
+            if index is not None and self.confirmed < index <= witness.report.confirmed:
+                is_exact = witness.matched == index - 1
+                return Difference((peer,), index, is_exact, witness.digests.at(index))
+        return None
+
+    def _dispute(self, voters: Voters, by_majority: int) -> Difference | None:
+        rivals: dict[int, int] = {}
+        for peer, witness in self._witnesses.items():
+            index = witness.differs_at
+            if index is None or index <= by_majority or peer not in voters.nodes:
+                continue
+            # A peer that is overruled has stopped, or soon will. It may come back mended.
+            if not witness.report.confirmed < index <= self.confirmed:
+                rivals[peer] = index
+        if not rivals:
+            return None
+        first = min(rivals.values())
+        is_exact = all(self._witnesses[peer].matched >= first - 1 for peer in rivals)
+        majority = self._majority_at(max(rivals.values()), voters)
+        return Difference(tuple(sorted(rivals)), first, is_exact, majority)
+
+    def _majority_at(self, index: int, voters: Voters) -> Mark | None:
+        marks = {peer: witness.digests.at(index) for peer, witness in self._witnesses.items()}
+        for mark in set(marks.values()) - {None}:
+            if voters.is_quorum([peer for peer in marks if marks[peer] == mark]):
+                return mark
+        return None
+
+
+def _continues(earlier: Report, report: Report) -> bool:
+    return (earlier.start, earlier.origin) == (report.start, report.origin)

@@ -1,0 +1,56 @@
+"""Admits commands of a new version of `apply` only when every member can run them."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from typing import Any
+
+from impl.raft import Raft
+from impl.runtime.errors import NotApplied
+from impl.runtime.machine.sessions import Sessions
+from impl.runtime.roster import Roster
+
+
+class Versions:
+    """What one node knows of the members' versions. Each greeting names that of its sender."""
+
+    def __init__(self, node: Raft, sessions: Sessions, problem: Callable[[int], str]) -> None:
+        self._node = node
+        self._sessions = sessions
+        self._problem = problem
+        self._rosters: dict[int, Roster] = {}
+        self._admitted = 1
+
+    def meet(self, roster: Roster) -> None:
+        """A peer's greeting was accepted."""
+        if roster.life >= self._rosters.get(roster.node, roster).life:
+            self._rosters[roster.node] = roster
+
+    def admitted(self) -> int:
+        """The highest version that may be proposed.
+
+        Once the log has a version, a member that is down does not hold it up any more.
+        """
+        return max(self._admitted, self._sessions.version_in_use)
+
+    def decide(self, version: int, result: asyncio.Future[Any]) -> None:
+        """Admit a command's version, or end its call. The node must know the present members."""
+        if version <= self.admitted() or result.done():
+            return
+        peers = [peer for peer in self._node.members.nodes if peer != self._node.id]
+        objections = [text for peer in peers if (text := self._objection(peer, version))]
+        if objections:
+            refusal = f"a command of version {version} needs that version on every member"
+            fix = "upgrade and start all members, or remove these"
+            result.set_exception(NotApplied(f"{refusal}, but {' and '.join(objections)}; {fix}"))
+        else:
+            self._admitted = version
+
+    def _objection(self, peer: int, version: int) -> str:
+        roster = self._rosters.get(peer)
+        if roster is not None and roster.version < version:
+            return f"node {peer} has version {max(roster.version, 1)}"
+        if roster is None:
+            return f"node {peer} has not told its version ({self._problem(peer)})"
+        return ""
