@@ -123,12 +123,10 @@ class Applier:
         while self._queue and not self._lent:
             item = self._queue.popleft()
             if isinstance(item, bytes):
-                commands = 0
-                for work in self.sessions.apply_entry(item):
-                    if work is None:
-                        commands += 1
-                        self.announce()
-                    yield work
+                steps = self.sessions.apply_entry(item)
+                before = self.sessions.applied_commands
+                yield from steps if self._on_apply is None else self._announcing(steps)
+                commands = self.sessions.applied_commands - before
                 self.queued_bytes -= len(item)
                 self.applied_bytes += len(item) + _COMMAND_COST * commands
             else:
@@ -136,3 +134,9 @@ class Applier:
                 if isinstance(rest, GeneratorType):
                     yield from rest
                 yield None
+
+    def _announcing(self, steps: Steps) -> Steps:
+        for work in steps:
+            if work is None:
+                self.announce()
+            yield work

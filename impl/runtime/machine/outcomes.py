@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 import math
 from collections import deque
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -26,19 +26,27 @@ from msgspec import Struct, msgpack
 
 from impl.runtime.machine import values
 
-AS_THEY_ARE = frozenset({type(None), bool, int, str, bytes})
+_AS_THEY_ARE = frozenset({type(None), bool, int, str, bytes})
 """A result of these types is its own form. Not so a float: processors differ in their NaNs."""
 
 _MAX_ITEMS = 1 << 16
 """Bounds the work for one result, even for a graph with many paths to the same object."""
 _MAX_DEPTH = 16
+_SEQUENCES = (list, tuple, deque)
 _KNOWN_BY_TEXT = (Decimal, Fraction, UUID, date, time, timedelta, PurePath)
 _encode = msgpack.Encoder().encode
 
 
 def of_result(result: object) -> object:
     """The form of a result. Later commands cannot change it."""
-    return _form(result, _MAX_ITEMS, ())
+    if type(result) in _AS_THEY_ARE:
+        return result
+    try:
+        return _form(result, _MAX_ITEMS, 0)
+    except MemoryError:
+        raise
+    except Exception:  # from a method of the user's class; the command itself has succeeded
+        return ["object", type(result).__name__]
 
 
 def of_error(error: Exception) -> object:
@@ -51,43 +59,41 @@ def checksum(index: int, forms: list[object]) -> int:
     return int.from_bytes(blake2b(_bytes([index, forms]), digest_size=4).digest())
 
 
-def _form(value: Any, room: int, around: tuple[int, ...]) -> object:
-    if type(value) in AS_THEY_ARE:
-        return value
+def _form(value: Any, room: int, depth: int) -> object:
+    """The form of a value that is not its own."""
+    if depth == _MAX_DEPTH:
+        return ["nested"]
+    if isinstance(value, _SEQUENCES):
+        return ["sequence", len(value), _forms(value, room, depth)]
+    if isinstance(value, dict):
+        keys = _forms(value.keys(), room // 2, depth)
+        items = zip(keys, _forms(value.values(), room // 2, depth), strict=True)
+        return ["dict", len(value), _in_order(list(items))]
     if isinstance(value, float):
         return ["nan"] if math.isnan(value) else float(value)
-    if id(value) in around or len(around) >= _MAX_DEPTH:
-        return ["nested"]
-    try:
-        return _form_by_kind(value, room, (*around, id(value)))
-    except MemoryError:
-        raise
-    except Exception:  # from a method of the user's class; the command itself has succeeded
-        return ["object", type(value).__name__]
-
-
-def _form_by_kind(value: Any, room: int, around: tuple[int, ...]) -> object:
-    if isinstance(value, list | tuple | deque):
-        return ["sequence", len(value), _forms(value, room, around)]
-    if isinstance(value, dict):
-        keys = _forms(value.keys(), room // 2, around)
-        items = zip(keys, _forms(value.values(), room // 2, around), strict=True)
-        return ["dict", len(value), sorted([_bytes([key, item]) for key, item in items])]
     if isinstance(value, set | frozenset):
-        return ["set", len(value), sorted(map(_bytes, _forms(value, room, around)))]
+        return ["set", len(value), _in_order(_forms(value, room, depth))]
     if isinstance(value, Struct) or dataclasses.is_dataclass(value):
-        return ["record", type(value).__name__, _forms(_fields(value), room, around)]
+        # Records often point at each other, so they get less room than containers.
+        return ["record", type(value).__name__, _forms(_fields(value), room // 2, depth)]
     return _form_of_atom(value)
 
 
-def _forms(items: Collection[object], room: int, around: tuple[int, ...]) -> list[object]:
+def _forms(items: Collection[object], room: int, depth: int) -> list[object]:
     """Each item gets an equal share of the room, so their order does not decide what is seen."""
     if len(items) > room:
         return []
-    if AS_THEY_ARE.issuperset(map(type, items)):
+    if _AS_THEY_ARE.issuperset(map(type, items)):
         return list(items)
     share = room // len(items)
-    return [_form(item, share, around) for item in items]
+    return [x if type(x) in _AS_THEY_ARE else _form(x, share, depth + 1) for x in items]
+
+
+def _in_order(forms: Sequence[object]) -> list[bytes]:
+    try:
+        return sorted(map(_encode, forms))
+    except (OverflowError, UnicodeEncodeError):
+        return sorted(map(_bytes, forms))
 
 
 def _fields(record: Any) -> list[object]:
@@ -125,7 +131,7 @@ def _bytes(form: object) -> bytes:
 
 def _encodable(form: object) -> object:
     """MessagePack has no large integers, and no strings with half a surrogate pair."""
-    if isinstance(form, list):
+    if isinstance(form, list | tuple):
         return list(map(_encodable, form))
     if isinstance(form, str):
         return ["str", form.encode(errors="surrogatepass")]

@@ -66,6 +66,16 @@ def _items(container: Any) -> Iterator[object]:
     return chain.from_iterable(container.items()) if type(container) is dict else iter(container)
 
 
+def is_small_value(value: Any, limit: int) -> bool:
+    """The same as `is_small` for one value, and faster."""
+    if type(value) not in _CONTAINERS:
+        return type(value) not in (str, bytes) or len(value) <= limit
+    limit -= 16 * len(value)
+    if limit < 0:
+        return False
+    return is_small([*value, *value.values()] if type(value) is dict else [*value], limit)
+
+
 def is_small(level: list[Any], limit: int) -> bool:
     """Whether some values have at most about this many bytes. The limit also bounds the work."""
     for _ in range(values.MAX_DEPTH):

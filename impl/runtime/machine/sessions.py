@@ -27,7 +27,7 @@ from impl.runtime.machine.long_work import LongWork
 
 MAX_KEPT_RESULT = 4096
 """Bytes. A larger result does not travel in snapshots."""
-_NUMBERS = frozenset({type(None), bool, int, float})
+_WHOLE_NUMBERS = frozenset({type(None), bool, int})
 _VERSIONED = b"\xc1"
 """No MessagePack begins with this byte. The version follows it in 8 bytes, and then the batch."""
 _MARK = 0
@@ -106,7 +106,7 @@ class _Session:
     life: int
     next: int
     kept: dict[int, list[object]]
-    """Results by batch. A number or None is itself, bytes are encoded, and a text is an exception.
+    """Results by batch. Bytes are encoded, a text is an exception, and all else is itself.
 
     Empty bytes stand for a result that was not kept.
     """
@@ -131,6 +131,7 @@ class Sessions:
         """Its last index is that of the last applied entry."""
         self.failures: deque[Raised] = deque(maxlen=1024)
         """The latest exceptions."""
+        self.applied_commands = 0
         self.version_in_use = 1
         """The highest version of all applied commands."""
         self._version = version_of(machine)
@@ -179,13 +180,18 @@ class Sessions:
                 result = Failure(CommandFailed(text))
                 result.error.__cause__ = error
             else:
-                kind = type(result)
-                kept.append(result if kind in _NUMBERS else _kept(result))
-                forms.append(result if kind in outcomes.AS_THEY_ARE else outcomes.of_result(result))
-                if is_own and kind not in values.SCALARS:
-                    result = copied(result)
+                if type(result) in _WHOLE_NUMBERS:  # the usual case, for which each call counts
+                    kept.append(result)
+                    forms.append(result)
+                else:
+                    data = _kept(result)
+                    kept.append(data)
+                    forms.append(outcomes.of_result(result))
+                    if is_own and type(result) not in values.SCALARS:
+                        result = values.decode(data) if data else copied(result)
             results.append(result)
             yield None
+        self.applied_commands += len(results)
         self._record(outcomes.checksum(index, forms))
         if is_own:
             self._answer(batch.number, results)
@@ -270,7 +276,7 @@ def _described(error: Exception) -> str:
 
 def _kept(result: object) -> bytes:
     try:
-        return values.encode(result) if parts.is_small([result], MAX_KEPT_RESULT) else b""
+        return values.encode(result) if parts.is_small_value(result, MAX_KEPT_RESULT) else b""
     except (TypeError, ValueError):
         return b""
 
