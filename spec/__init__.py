@@ -22,6 +22,7 @@ Also in this folder:
 
 - `etcd_raft/`: Raft as etcd's library runs it; checked, not proved.
 - `elections.py`, `proposers.py`: liveness of Raft and of Paxos.
+- `comparison.py`: how replicas compare what their commands did; checked, not proved.
 - `former_names.py`: what earlier releases called some lemmas and variables.
 - `language/`: the spec language.
 """

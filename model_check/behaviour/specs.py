@@ -24,6 +24,7 @@ GROUPS = {
         "any-raft": "... + what other Rafts do",
         "etcd-raft": "Raft as in etcd's library",
         "multi-paxos": "Paxos for a whole log",
+        "comparison": "replicas compare outcomes",
     },
     "Simpler specs, which the others refine": {
         "consensus": "one value is chosen",
