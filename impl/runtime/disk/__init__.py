@@ -1,5 +1,7 @@
 """A replica's folder: one file `raft-log`, and the file `snapshot-INDEX-TOKEN` that it names.
 
+A node that has differed from the majority also has the file `diverged`.
+
 The rules:
 
 1. One Ready is one record, one write and one sync. So only the last record can be torn.

@@ -4,9 +4,12 @@
 
 - `replica.py`, `blocking.py`: what users call. `settings.py`, `status.py`: what goes in and out.
 - `opening.py`: the start from a folder, a backup or a running cluster.
-- `salvaging.py`: a backup from the folder of a stopped node.
+- `backups.py`: a backup of a running node. `salvaging.py`: one from the folder of a stopped node.
 - `driver.py`: the host's events, and the order of writing, sending and applying.
 - `commands.py`, `reads.py`: the calls that wait. `changes.py`: members and leadership.
 - `compaction.py`: takes and restores snapshots. `transfers.py`: sends and receives them.
+- `comparison.py`: exchanges digests with the peers. `tally.py`: counts who agrees.
+  `verdicts.py`: remembers that this node has differed.
+- `versions.py`: admits commands of a new version of `apply`.
 - `outbox.py`: the messages that leave. `recording.py`: traces.
 """

@@ -20,7 +20,7 @@ from impl.raft import Config, LostLog, MessageError, ProposalRefused, Role, Usag
 from impl.raft.messages import AppendEntries, Message, Proposal
 from impl.runtime.disk.log import Log
 from impl.runtime.disk.writer import Writer
-from impl.runtime.errors import REPLACE_IT, DiskError, ReplicaError, Stopped, WrongFolder
+from impl.runtime.errors import REPLACE_IT, DiskError, Diverged, ReplicaError, Stopped, WrongFolder
 from impl.runtime.machine.applier import Applier
 from impl.runtime.machine.digests import Mark
 from impl.runtime.machine.sessions import Sessions, StateMachine, decode_batch
@@ -210,8 +210,15 @@ class Driver:
             self.commands.tick(self.obstacle)
             self.reads.tick(self.obstacle)
             self.peers.want(self.node.members.nodes)
-            if self.ending is None:
-                self.comparison.tick()
+            self._tick_comparison()
+
+    def _tick_comparison(self) -> None:
+        if self.ending is not None:
+            return
+        try:
+            self.comparison.tick()
+        except Diverged as error:  # as the error of a task, it would stop the node one turn later
+            self.stop(error)
 
     def _happen(self, event: events.Event) -> None:
         if self.ending is not None:
@@ -272,7 +279,8 @@ class Driver:
         self.wake()
 
     def _connected(self, peer: int) -> None:
-        self.comparison.connected(peer)
+        if self.ending is None:
+            self.comparison.connected(peer)
 
     def _answer(self, number: int, results: list[object]) -> None:
         self.commands.answer(number, results)

@@ -12,7 +12,7 @@ from typing import Any, Generic, Self, TypeVar, Unpack
 
 from msgspec.structs import replace
 
-from impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError, Stopped
+from impl.runtime.errors import NotApplied, OutcomeUnknown, Overloaded, ReplicaError, Stopped
 from impl.runtime.machine import claims, parts, values
 from impl.runtime.machine.long_work import LongWork
 from impl.runtime.machine.sessions import StateMachine, version_of
@@ -179,16 +179,21 @@ class Replica(Generic[M]):
             has = f"{type(self._machine).__name__}.apply_version is {self._version}"
             raise ValueError(f"the command has version {version}, but {has}; raise that first")
         result = driver.commands.add(command, seconds, version)
-        if version > driver.versions.admitted():
-            try:
-                # After a read, this node knows of all members that were added anywhere.
-                decided = driver.reads.add(
-                    lambda _: driver.versions.decide(version, result), seconds, stale=False
-                )
-            except NotApplied:
-                result.cancel()
-                raise
-            result.add_done_callback(lambda _: decided.cancel() or decided.exception())
+        if version <= driver.versions.admitted():
+            return result
+
+        def decide(_: M) -> None:
+            driver.versions.decide(version, result)
+            driver.wake()
+
+        try:
+            # In a read, this node knows of all members that were added anywhere.
+            reading = driver.reads.add(decide, seconds, stale=False)
+        except Overloaded:
+            result.cancel()
+            raise
+        # If the read fails, the command fails for the same reason. So its error is only fetched.
+        result.add_done_callback(lambda _: reading.cancel() or reading.exception())
         return result
 
     async def read(

@@ -107,8 +107,7 @@ class Tally:
         self.confirmed = self.trusted = max(self.confirmed, by_majority)
         self.dispute = self._dispute(voters, by_majority)
         if self.dispute is not None:
-            others = set(voters.nodes) - set(self.dispute.peers)
-            return None if voters.is_quorum(others) else self.dispute
+            return self.dispute if _are_too_many(self.dispute.peers, voters) else None
         if abstaining := self._abstaining():
             reached |= dict.fromkeys(abstaining, self.own.last.index)
             self.trusted = max(self.confirmed, voters.reached_by_quorum(reached))
@@ -165,10 +164,13 @@ class Tally:
                 rivals[peer] = index
         if not rivals:
             return None
-        first = min(rivals.values())
-        is_exact = all(self._witnesses[peer].matched >= first - 1 for peer in rivals)
-        majority = self._majority_at(max(rivals.values()), voters)
-        return Difference(tuple(sorted(rivals)), first, is_exact, majority)
+        # The index that counts is where the rivals become too many; an earlier one may be theirs.
+        for index in sorted(rivals.values()):
+            peers = tuple(sorted(peer for peer in rivals if rivals[peer] <= index))
+            if _are_too_many(peers, voters):
+                break
+        is_exact = any(self._witnesses[peer].matched == index - 1 for peer in peers)
+        return Difference(peers, index, is_exact, self._majority_at(index, voters))
 
     def _majority_at(self, index: int, voters: Voters) -> Mark | None:
         marks = {peer: witness.digests.at(index) for peer, witness in self._witnesses.items()}
@@ -176,6 +178,10 @@ class Tally:
             if voters.is_quorum([peer for peer in marks if marks[peer] == mark]):
                 return mark
         return None
+
+
+def _are_too_many(rivals: tuple[int, ...], voters: Voters) -> bool:
+    return not voters.is_quorum(set(voters.nodes) - set(rivals))
 
 
 def _continues(earlier: Report, report: Report) -> bool:

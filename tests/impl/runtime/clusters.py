@@ -6,6 +6,8 @@ import inspect
 import time
 from contextlib import ExitStack
 
+import pytest
+
 from impl.runtime.testing.ports import reserve_address
 from ionian import Replica
 
@@ -68,6 +70,21 @@ class Cluster(dict):
             await replica.start()
             self[n] = replica
         return replica
+
+    async def failure(self, n, kind, **options):
+        """The text of the error that stops a node. With options, it is started first."""
+        with pytest.raises(kind) as stopped:  # noqa: PT012
+            if options:
+                await self.start(n, **options)
+            await self.pop(n).wait_stopped()
+        return str(stopped.value)
+
+    def index_of(self, n, command):
+        """Where a text first stands in the log of node n."""
+        storage = self[n]._driver.log.storage
+        entries = storage.entries(storage.first_index(), storage.last_index())
+        numbered = enumerate(entries.commands, entries.first_index)
+        return next(index for index, entry in numbered if command.encode() in entry)
 
     async def kill(self, *ids):
         drivers = [self.pop(n)._driver for n in ids]

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from impl.raft import Entries, messages
+from impl.runtime.machine.sessions import Batch, decode_batch, encode_batch
 from impl.runtime.network import frames
 from impl.runtime.roster import Roster
 from tests.impl.runtime.clusters import with_cluster
@@ -46,6 +47,15 @@ def test_a_frame_keeps_its_bytes(sent):
     assert encoded(sent) == data
     frame = frames.decode(data)
     assert (frames.to_message(frame, 1, 2) or frame) == sent
+
+
+def test_a_report_and_an_entry_with_a_version_keep_their_bytes():
+    report = frames.Report(1, 2, 3, 4, [5, 2**32 - 1], 6, True, 7)
+    assert frames.encode(report).hex() == "9908010203049205ceffffffff06c307"
+    batch = Batch(1, 2, 3, 4, [b"x"])
+    for version, text in ((1, "950102030491c40178"), (2, "c10000000000000002950102030491c40178")):
+        assert encode_batch(batch, version).hex() == text
+        assert decode_batch(bytes.fromhex(text)) == batch
 
 
 @with_cluster
