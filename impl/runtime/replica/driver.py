@@ -288,7 +288,7 @@ class Driver:
     def _restored(self) -> None:
         self.comparison.restored()
         self.reads.repeat_held()
-        self.commands.held.clear()  # they may be wrong; the snapshot has the confirmed results
+        # Held results may be wrong. The snapshot has all of them, so this replaces them.
         self.applier.sessions.answer_restored()
 
     # --- The work that follows

@@ -13,6 +13,7 @@ cluster must go on. What rests on them is `trusted`, but it is never reported as
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from impl.raft.quorum import Voters
@@ -164,11 +165,8 @@ class Tally:
                 rivals[peer] = index
         if not rivals:
             return None
-        # The index that counts is where the rivals become too many; an earlier one may be theirs.
-        for index in sorted(rivals.values()):
-            peers = tuple(sorted(peer for peer in rivals if rivals[peer] <= index))
-            if _are_too_many(peers, voters):
-                break
+        index = _decisive_index(rivals, voters)
+        peers = tuple(sorted(peer for peer in rivals if rivals[peer] <= index))
         is_exact = any(self._witnesses[peer].matched == index - 1 for peer in peers)
         return Difference(peers, index, is_exact, self._majority_at(index, voters))
 
@@ -180,7 +178,15 @@ class Tally:
         return None
 
 
-def _are_too_many(rivals: tuple[int, ...], voters: Voters) -> bool:
+def _decisive_index(rivals: dict[int, int], voters: Voters) -> int:
+    """Where the rivals become too many, since an earlier mistake may be theirs; else the last."""
+    for index in sorted(rivals.values()):
+        if _are_too_many([peer for peer in rivals if rivals[peer] <= index], voters):
+            return index
+    return max(rivals.values())
+
+
+def _are_too_many(rivals: Iterable[int], voters: Voters) -> bool:
     return not voters.is_quorum(set(voters.nodes) - set(rivals))
 
 

@@ -264,7 +264,7 @@ async def test_an_odd_new_member_stops_and_no_other(cluster, by_snapshot):
     await cluster.start(4, machine=Miscounting)
     await first.add_member(4, cluster.addresses[4], learner=True)
     await first.submit("odd")
-    assert "from the majority" in await stops(cluster, 4)
+    assert f"the majority at index {cluster.index_of(1, 'odd')} (" in await stops(cluster, 4)
     assert (await cluster.agreed())[1] == "odd"
 
 

@@ -6,10 +6,11 @@ from pathlib import Path
 import pytest
 
 from impl.raft import Entries, messages
-from impl.runtime.machine.sessions import Batch, decode_batch, encode_batch
+from impl.runtime.machine.digests import Mark
+from impl.runtime.machine.sessions import Batch, Sessions, decode_batch, encode_batch
 from impl.runtime.network import frames
 from impl.runtime.roster import Roster
-from tests.impl.runtime.clusters import with_cluster
+from tests.impl.runtime.clusters import Journal, with_cluster
 from tests.impl.runtime.power import fill
 
 SAMPLES = Path(__file__).with_name("version-1.json")
@@ -56,6 +57,17 @@ def test_a_report_and_an_entry_with_a_version_keep_their_bytes():
     for version, text in ((1, "950102030491c40178"), (2, "c10000000000000002950102030491c40178")):
         assert encode_batch(batch, version).hex() == text
         assert decode_batch(bytes.fromhex(text)) == batch
+
+
+def test_a_digest_counts_only_at_its_own_index():
+    """An earlier release takes it for a session, and copies it into its later snapshots."""
+    sessions = Sessions(Journal(), 9, 9, None)
+    list(sessions.apply(Batch(1, 1, 0, 0, [b"\0"])))
+    written = sessions.digests.last
+    snapshot = list(sessions.snapshot())
+    for index, mark in ((1, written), (7, Mark(origin=7, index=7, digest=0))):
+        sessions.restore(snapshot, index)
+        assert sessions.digests.last == mark
 
 
 @with_cluster
