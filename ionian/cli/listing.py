@@ -49,7 +49,8 @@ def _show_all(out: Console) -> None:
         for name, what in specs.items():
             sizes = (find_protocol(name).default_scope or Scope()).sizes
             out.print(Text(f"  {name:<15} {what:<26} {' '.join(f'{sort}={size}' for sort, size in sizes.items())}"), soft_wrap=True)
-        out.print()
+        if title != list(GROUPS)[-1]:  # so the whole list fits a terminal of 24 lines
+            out.print()
     put(out, "The last column is the default scope: the size of system that a check covers.", 0)
     _next(out, {"ionian list raft": "show one spec in full", "ionian check raft": "check it"})
 

@@ -1,6 +1,6 @@
 """Exchanges reports with the peers, and says which states of the object may be shown.
 
-Reports leave with each tick, so a stream of commands pays next to nothing for them. A read, a
+Reports leave at the pace of heartbeats, so a stream of commands pays little for them. A read, a
 snapshot or a backup needs its index confirmed; the peers are then asked to report at once.
 """
 
@@ -15,7 +15,7 @@ from impl.runtime.errors import MEND_IT, Diverged
 from impl.runtime.machine.digests import Mark
 from impl.runtime.machine.sessions import Sessions
 from impl.runtime.network.frames import Report
-from impl.runtime.replica.settings import ELECTION_TICKS
+from impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS
 from impl.runtime.replica.tally import Difference, Tally
 from impl.runtime.roster import Roster
 from impl.runtime.tasks import logger
@@ -148,9 +148,15 @@ class Comparison:
                 self._report(peer)
 
     def tick(self) -> None:
+        """One tick of the node's clock has passed."""
+        self._ticks += 1
+        if self._ticks % HEARTBEAT_TICKS == 0:
+            self._beat()
+        self._notice_dispute()
+
+    def _beat(self) -> None:
         """Count, and tell the members what is new. Now and then, repeat what may be lost."""
         self._count()
-        self._ticks += 1
         own = self.tally.own
         for peer in self._partners.keys() & self._node.members.nodes:
             partner = self._partners[peer]
@@ -159,7 +165,6 @@ class Comparison:
                 self._report(peer)
         if len(own) > 2 * _KEPT:
             own.forget_before(min(self.tally.trusted, own.last.index - _KEPT))
-        self._notice_dispute()
 
     def _notice_dispute(self) -> None:
         dispute = self.tally.dispute

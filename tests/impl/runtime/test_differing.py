@@ -115,7 +115,7 @@ async def test_an_exception_of_all_nodes_is_a_result(cluster):
 @with_cluster
 async def test_an_unconfirmed_state_gets_into_no_read_snapshot_or_backup(cluster, monkeypatch):
     muffler = Muffler(monkeypatch)
-    await start_with(cluster, Miscounting, leader=3, snapshot_bytes=500, election_timeout=10)
+    await start_with(cluster, Miscounting, leader=3, snapshot_bytes=500, election_timeout=5)
     odd = cluster[3]
     file = cluster.root / "backup"
     muffler.node = 3
