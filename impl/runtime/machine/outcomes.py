@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 import math
 from collections import deque
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -66,9 +66,7 @@ def _form(value: Any, room: int, depth: int) -> object:
     if isinstance(value, _SEQUENCES):
         return ["sequence", len(value), _forms(value, room, depth)]
     if isinstance(value, dict):
-        keys = _forms(value.keys(), room // 2, depth)
-        items = zip(keys, _forms(value.values(), room // 2, depth), strict=True)
-        return ["dict", len(value), _in_order(list(items))]
+        return ["dict", len(value), _in_order(_pairs(value, room // 2, depth))]
     if isinstance(value, float):
         return ["nan"] if math.isnan(value) else float(value)
     if isinstance(value, set | frozenset):
@@ -89,7 +87,14 @@ def _forms(items: Collection[object], room: int, depth: int) -> list[object]:
     return [x if type(x) in _AS_THEY_ARE else _form(x, share, depth + 1) for x in items]
 
 
-def _in_order(forms: Sequence[object]) -> list[bytes]:
+def _pairs(items: dict[object, object], room: int, depth: int) -> Collection[object]:
+    if len(items) <= room and _AS_THEY_ARE.issuperset(map(type, [*items, *items.values()])):
+        return items.items()  # the usual case, in half of the time
+    keys = _forms(items.keys(), room, depth)
+    return list(zip(keys, _forms(items.values(), room, depth), strict=True))
+
+
+def _in_order(forms: Collection[object]) -> list[bytes]:
     try:
         return sorted(map(_encode, forms))
     except (OverflowError, UnicodeEncodeError):
