@@ -23,6 +23,7 @@ Also in this folder:
 - `durable_raft.py`: `deployed_raft` with writes in flight, for fixed members; proved.
 - `etcd_raft/`: Raft as etcd's library runs it; checked, not proved.
 - `elections.py`, `proposers.py`: liveness of Raft and of Paxos.
+- `comparison.py`: how replicas compare what their commands did; checked, not proved.
 - `former_names.py`: what earlier releases called some lemmas and variables.
 - `language/`: the spec language.
 """

@@ -25,6 +25,7 @@ GROUPS = {
         "durable-raft": "deployed + disks; proved",
         "etcd-raft": "Raft as in etcd's library",
         "multi-paxos": "Paxos for a whole log",
+        "comparison": "replicas compare outcomes",
     },
     "Simpler specs, which the others refine": {
         "consensus": "one value is chosen",
