@@ -1,4 +1,4 @@
-"""Checks implementations against their specs, event by event: `ionian refine impl`.
+"""Checks implementations against their specs, in random runs (`ionian refine impl`) and by proof (`ionian prove impl`).
 
 Nothing in `impl` knows the spec, and nothing in `model_check` knows the implementation. The mapping between them knows both, so
 it stands here. It is a package, not a part of `tests/`, because the installed command needs it.
@@ -10,6 +10,7 @@ it stands here. It is a package, not a part of `tests/`, because the installed c
 - `explaining/` shortens a run that fails, and says why it fails.
 
 `raft/`, `paxos/` and `multi_paxos/` have what is special to a protocol, above all its mapping.
+`code_proofs.py` lists the proofs of the code, which stand in `raft/proof/` and `paxos/proof/`.
 `own_raft/` runs a user's Raft. `former_names.py` keeps the former paths of modules working.
 """
 

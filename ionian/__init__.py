@@ -48,6 +48,7 @@ if TYPE_CHECKING:
     from ionian.report.proving import ProofResult as ProofResult
     from ionian.report.proving import assert_proved as assert_proved
     from ionian.report.proving import prove as prove
+    from ionian.report.proving import prove_impl as prove_impl
     from ionian.report.testing import assert_holds as assert_holds
     from model_check.behaviour.trace import Trace as Trace
     from model_check.explore.check import Result as Result
@@ -63,6 +64,7 @@ _PLACES = {
     "ProofResult": "ionian.report.proving",
     "assert_proved": "ionian.report.proving",
     "prove": "ionian.report.proving",
+    "prove_impl": "ionian.report.proving",
     "Trace": "model_check.behaviour.trace",
     "Result": "model_check.explore.check",
     "check": "model_check.explore.check",

@@ -41,6 +41,7 @@ COMMANDS = {
         "export": "export.export",
     },
     "Check an implementation": {
+        "prove impl": "prove_impl.prove_impl",
         "refine impl": "refine_impl.refine_impl",
         "run": "run_cluster.run_cluster",
         "trace": "trace.trace",
@@ -163,7 +164,7 @@ def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
     if message.startswith("Got unexpected extra argument") and any(w.startswith("-") for w in words):
         message += "; a value follows its option, in quotes if it has spaces"
     if error.ctx is None:
-        has_two_words = " ".join(words[:2]).startswith(("trace ", "export ", "refine impl"))
+        has_two_words = " ".join(words[:2]).startswith(("trace ", "export ", "refine impl", "prove impl"))
         command = ["ionian", *(w for w in words[: 1 + has_two_words] if not w.startswith("-"))]
     else:
         # Only the help for a spec lists the options of its scope.

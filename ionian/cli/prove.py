@@ -7,6 +7,7 @@ import os
 from collections import Counter
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 import click
 
@@ -27,7 +28,25 @@ from proofs import find_proof
 from spec.former_names import present_name
 
 
-@click.command()
+class ProveCommand(click.Command):
+    """The command for a spec. With `impl` in place of the spec, `ionian prove impl` runs instead."""
+
+    def make_context(
+        self,
+        info_name: str | None,
+        args: list[str],
+        parent: click.Context | None = None,
+        **extra: Any,
+    ) -> click.Context:
+        """Use the command `prove impl` if the first argument is `impl`."""
+        if args[:1] != ["impl"]:
+            return super().make_context(info_name, args, parent, **extra)
+        from ionian.cli.prove_impl import prove_impl  # noqa: PLC0415  # another engine
+
+        return prove_impl.make_context(f"{info_name} impl", args[1:], parent, **extra)
+
+
+@click.command(cls=ProveCommand)
 @click.argument("spec")
 @click.option("--lemma", "lemmas", multiple=True, metavar="NAME", help="Prove only this lemma or property, and the lemmas that it needs (may be repeated).")
 @click.option("--why", metavar="LEMMA", help="Explain a lemma instead of proving: what it needs, what needs it, and a step that goes wrong without it.")
@@ -77,6 +96,8 @@ def prove(
 
     Where an obligation stays open, the report shows a step of a small cluster that breaks the lemma. The state before that step may be
     unreachable, so an open obligation is not a violation. Before PROVED, CPython searches small scopes for a violation.
+
+    To prove the code in impl/, see `ionian prove impl --help`.
 
     Exit status: 0 proved, 1 CPython found a violation, 2 usage or spec error, 3 not proved, or only for some actions (--action).
     """

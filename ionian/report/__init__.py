@@ -12,10 +12,11 @@ Modules:
 - `check.py`: `check`, `refine`, `simulate`, and what all reports share.
 - `thorough.py`: `check --thorough`, and the rules that a scope cannot test.
 - `bounded.py`, `proof.py`, `cross_check.py`: `bmc` and `induct`, `prove`, and what CPython searched for them.
+- `code_proof.py`: `prove impl`.
 - `why.py`, `inference.py`: `prove --why`, `prove --suggest`.
 - `conformance.py`, `traces.py`, `histories.py`, `latency.py`: `refine impl`, `trace validate`, `linearize`, `latency`.
 - `lanes.py`, `style.css`: how lanes look.
 - `page.py`, `recording.py`: the page of a trace, and the run of an implementation on it.
 - `terminal.py`: keeps users' escape codes from the terminal.
-- `testing.py`, `proving.py`: `assert_holds`, `prove` and `assert_proved`, for users' tests.
+- `testing.py`, `proving.py`: `assert_holds`, `prove`, `assert_proved` and `prove_impl`, for users' tests.
 """

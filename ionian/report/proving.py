@@ -1,4 +1,4 @@
-"""`prove(MyProof)` and `assert_proved(MyProof)`, for tests of your own proofs.
+"""`prove(MyProof)`, `assert_proved(MyProof)` and `prove_impl("raft")`, for tests of your own.
 
 The solver runs in the caller's process. So it proves the very class that it is given, also one
 that no other process could import. Z3 is imported at the first call: a spec's `import *` stays quick.
@@ -15,6 +15,7 @@ from ionian.report.check import console
 from spec.language import IonianError, Protocol
 
 if TYPE_CHECKING:
+    from ionian.report.code_proof import CodeProofResult
     from model_check.prove.obligations import Obligation
     from model_check.prove.proof import Proof
 
@@ -118,6 +119,35 @@ def assert_proved(spec: type[Protocol], **options: Any) -> ProofResult:
         verdict = result.verdict.replace("_", " ")
         raise AssertionError(f"{spec.ir.name}: {verdict}\n\n{result.report}")
     return result
+
+
+def prove_impl(
+    name: str, *, nodes: int = 3, timeout: float = 60.0, seed: int = 0, fresh: bool = False
+) -> CodeProofResult:
+    """Prove the code of `impl/raft` or `impl/paxos`, as `ionian prove impl` does.
+
+    It proves the functions that this process has, also those that were replaced after the import.
+    No other thread may use them meanwhile.
+
+    Args:
+        name: `raft` or `paxos`.
+        nodes: The size of the cluster, from 1 to 5.
+        timeout: Seconds for one query to the solver.
+        seed: Chooses the paths that CPython replays.
+        fresh: Repeat all obligations, also those that no change has reached since their proof.
+
+    Raises:
+        IonianError: An argument is wrong.
+    """
+    from conformance.code_proofs import prove_code  # noqa: PLC0415  # imports Z3
+    from ionian.report.code_proof import CodeProofResult  # noqa: PLC0415  # likewise
+    from model_check.symbolic.proving.obligations import Settings  # noqa: PLC0415  # likewise
+
+    _check_limits(timeout, seed)
+    proof = prove_code(name, nodes, Settings(timeout=timeout, seed=seed, fresh=fresh))
+    if proof.stopped:
+        raise KeyboardInterrupt
+    return CodeProofResult(proof)
 
 
 def _check_spec(spec: object) -> None:

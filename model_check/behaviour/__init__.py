@@ -38,5 +38,6 @@ Also in this folder:
 - `effects.py`, `history.py`: what an action writes, and which history variables a search ignores.
 - `inputs/`, `input_lines.py`: the one way in for files, and its errors.
 - `files.py`, `cache_folder.py`: output files, and the place of the cache.
+- `workers.py`: shares the jobs of a proof among processes.
 - `progress.py`, `interrupts.py`, `wording.py`: the line of progress, late interrupts, and numbers in words.
 """

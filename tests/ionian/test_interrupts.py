@@ -169,7 +169,7 @@ def test_an_interrupt_while_a_prover_starts_is_raised_after_the_start() -> None:
     program = """
 import signal
 from concurrent.futures import ThreadPoolExecutor
-from model_check.prove.processes import _interrupts_held
+from model_check.behaviour.workers import interrupts_held
 
 stops = signal.SIGINT, signal.SIGTERM
 signal.signal(signal.SIGTERM, signal.default_int_handler)
@@ -178,7 +178,7 @@ other.submit(int).result()  # starts the thread while no signal is blocked
 for send in signal.raise_signal, lambda number: other.submit(signal.raise_signal, number).result():
     for number in stops:
         try:
-            with _interrupts_held():
+            with interrupts_held():
                 send(number)
                 print("started")
         except KeyboardInterrupt:

@@ -1,4 +1,4 @@
-"""Which values each field of a state machine may hold. A new field in `impl/paxos` needs a line here.
+"""Which values each field of a machine may hold. A new field in `impl/paxos` needs a line here.
 
 A proof starts from any values of these shapes that satisfy `invariant.py`, and checks the shapes
 again after each call. `model_check/symbolic/shapes.py` has all shapes.
@@ -14,8 +14,8 @@ from model_check.symbolic.shapes import (
     NUMBER,
     AtLeast,
     DictOf,
-    Optional,
     OneOf,
+    Optional,
     Outbox,
     Record,
     SetOf,

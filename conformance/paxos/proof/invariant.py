@@ -10,7 +10,17 @@ from collections.abc import Iterator
 from typing import Any
 
 from conformance.paxos.proof.world import World
-from impl.paxos import Accept, Accepted, Acceptor, Ballot, Learner, Phase, Prepare, Promise, Proposer
+from impl.paxos import (
+    Accept,
+    Accepted,
+    Acceptor,
+    Ballot,
+    Learner,
+    Phase,
+    Prepare,
+    Promise,
+    Proposer,
+)
 from model_check.symbolic.proving.obligations import Invariant
 from model_check.symbolic.values.choices import cases_of, if_present, is_none, mapped, same
 from model_check.symbolic.values.run import Fact
@@ -92,7 +102,9 @@ def proposer_knows_its_proposals(w: World[Proposer]) -> Fact:
         is_its_own = m.ballot % len(w.members) == w.me - 1
         is_present = all_of(m.ballot == own, not_(is_idle))
         return implies(
-            is_its_own, m.ballot <= own, implies(is_present, not_(is_preparing), m.value == proposed)
+            is_its_own,
+            m.ballot <= own,
+            implies(is_present, not_(is_preparing), m.value == proposed),
         )
 
     return w.spec.each("accepts", is_known)
@@ -136,7 +148,7 @@ def counted_votes_were_cast(w: World[Proposer]) -> Facts:
 
 @LEARNER.clause()
 def tallied_votes_were_cast(w: World[Learner]) -> Facts:
-    """Each vote that the learner counts for a ballot was cast in it, for the value of that ballot."""
+    """Each vote that the learner counts for a ballot was cast in it, for that ballot's value."""
     for ballot, (present, (value, voters)) in entries_of(w.machine._votes):
         yield w.has_sent(Accept(ballot, w.me, w.me, value), present)
         for acceptor, has_voted in members_of(voters).items():

@@ -10,10 +10,10 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
+from conformance.paxos.mapping import translate
 from conformance.paxos.proof import fields
 from conformance.paxos.proof.invariant import ACCEPTOR, LEARNER, PROPOSER, is_in, own_ballot
 from conformance.paxos.proof.world import World, new_state, paxos
-from conformance.paxos.mapping import translate
 from impl.paxos import (
     Accept,
     Accepted,
@@ -34,7 +34,16 @@ from impl.paxos.checks import LIMIT
 from model_check.symbolic.proving.obligations import Obligation, Random, Refused, Subject, call
 from model_check.symbolic.shapes import BYTES, Objects, Shaped, Table, build
 from model_check.symbolic.spec.values import nodes
-from model_check.symbolic.values.choices import cases_of, choice, if_present, is_none, mapped, one_of, resolve, same
+from model_check.symbolic.values.choices import (
+    cases_of,
+    choice,
+    if_present,
+    is_none,
+    mapped,
+    one_of,
+    resolve,
+    same,
+)
 from model_check.symbolic.values.lists import added_to, is_empty
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Claim, Undecided
@@ -50,7 +59,7 @@ _KNOWS_ITS_DISK = Claim("The machine knows which state its disk has, or will hav
 
 
 class Templates:
-    """Plain objects, as their constructors make them. An arbitrary object copies their constants."""
+    """Plain objects, as their constructors make them. Arbitrary ones copy their constants."""
 
     def __init__(self, me: int, count: int) -> None:
         self.me = me
@@ -65,7 +74,7 @@ class Templates:
 class Scene:
     """An arbitrary state machine, and a message for it."""
 
-    def __init__(self, templates: Templates, template: object, table: Table, **given: object) -> None:
+    def __init__(self, templates: Templates, template: object, table: Table, **given: Any) -> None:
         self.templates = templates
         self._table = table
         self._objects = Objects()
@@ -84,7 +93,11 @@ class Scene:
         others = {"value": BYTES, "highest_vote": shapes.vote, "promised": shapes.ballot}
         values |= {f: others[f].any(f"m.{f}") for f in kind.__dataclass_fields__ if f in others}
         m = build(kind, sender=sender, receiver=w.me, **values)
-        ballots = m.ballot, values.get("promised"), mapped(values.get("highest_vote"), lambda v: v.ballot)
+        ballots = (
+            m.ballot,
+            values.get("promised"),
+            mapped(values.get("highest_vote"), lambda v: v.ballot),
+        )
         now.run.assume(all_of(*[if_present(b, lambda b: b.round < LIMIT) for b in ballots]))
         if sender != STRANGER:
             now.run.assume(w.has_sent(m))
@@ -102,10 +115,12 @@ class Scene:
         disk = on_disk(machine)
         call(method, *given, may_raise=may_raise)
         now.run.claim(_KNOWS_ITS_DISK, same(on_disk(machine), disk))
-        now.run.claim("Only a Ready empties the outbox.", getattr(machine, "_outbox", self.box) is self.box)
+        now.run.claim(
+            "Only a Ready empties the outbox.", getattr(machine, "_outbox", self.box) is self.box
+        )
 
     def write(self, name: str) -> None:
-        """`ready` hands out the state, with the messages that rest on it. `advance` loses nothing."""
+        """`ready` hands out the state and the messages that rest on it. `advance` loses nothing."""
         machine = self.w.machine
         state, disk, is_idle = machine.state, on_disk(machine), is_none(machine._handed_over)
         if name != "ready":
@@ -118,11 +133,13 @@ class Scene:
             now.run.claim("A Ready brings the present state to the disk.", same(disk, state))
             is_new = machine._outbox is not self.box and is_empty(machine._outbox)
             now.run.claim("A Ready takes the outbox.", all_of(ready.messages is self.box, is_new))
-            now.run.claim("After `ready`, a write is in flight.", not_(is_none(machine._handed_over)))
+            now.run.claim(
+                "After `ready`, a write is in flight.", not_(is_none(machine._handed_over))
+            )
         now.run.claim(_KNOWS_ITS_DISK, same(on_disk(machine), disk))
 
     def restart(self, *given: object) -> None:
-        """A machine starts from a state that it has had. The spec has its steps up to that state."""
+        """A machine starts from a state that it has had. The spec has its steps up to there."""
         state = self.w.machine.state
         self.w.machine = call(type(self._first), self.config, *given, state)
         now.run.claim(_KNOWS_ITS_DISK, same(on_disk(self.w.machine), state))
@@ -217,7 +234,7 @@ def _proposer(event: Any, templates: Templates) -> None:
 
 
 def _learner(event: Any, templates: Templates) -> None:
-    """The learner holds any number of ballots. It may use that of the vote, and one other is watched."""
+    """The learner holds any number of ballots. It may use the vote's; one other is watched."""
     shapes = templates.fields
     ballots = shapes.ballot.any("m.ballot"), shapes.ballot.any("other")
     now.run.assume(not_(same(*ballots)))
@@ -234,7 +251,9 @@ def _learner(event: Any, templates: Templates) -> None:
     else:
         scene.deliver(m)
     scene.check_shapes()
-    if now.run.may_be(not_(each_entry(w.machine._votes, lambda _, tally: shapes.tally.fits(tally)))):
+    if now.run.may_be(
+        not_(each_entry(w.machine._votes, lambda _, tally: shapes.tally.fits(tally)))
+    ):
         raise Undecided("Learner._votes may hold a value outside its shape", fields.ADVICE)
     scene.judge_chosen(chosen)
     LEARNER.claim(w)
@@ -268,7 +287,6 @@ def subject(count: int) -> Subject:
         ],
         spec="paxos",
         rules=paxos().rules,
-        lemmas=(*OF_REPLIES, *OF_KNOWN_MESSAGES),
         covers="any ballot and value; each node has all three roles",
         assumptions=(
             "the caller keeps duties 1 to 3, and writes a state all or nothing",
@@ -278,5 +296,5 @@ def subject(count: int) -> Subject:
         ),
         leaves_out=("quorums other than majorities", "progress", "timers"),
         advice=fields.ADVICE,
-        sources=("conformance.paxos", "proofs.paxos", "spec"),
+        sources=("conformance", "proofs", "spec"),
     )

@@ -56,7 +56,7 @@ class SymbolicTranslation(Translation):
 
     def number_or(self, b: impl.Ballot | None, otherwise: int) -> int:
         """The number of a ballot, with a stand-in for None."""
-        return scalar(cast("Any", mapped(b, self.ballot)), otherwise)  # type: ignore[no-any-return]  # a number
+        return scalar(cast("Any", mapped(b, self.ballot)), otherwise)
 
 
 @dataclass

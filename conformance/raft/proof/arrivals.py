@@ -74,9 +74,16 @@ def _any_field(scene: Scene, kind: type, name: str, type_: str, before: dict[str
         is_short = all_of(snapshot.last_index < LIMIT, snapshot.last_term < LIMIT)
         now.run.assume(all_of(is_short, snapshot.last_term >= 0))
         return snapshot
-    shapes = {"bool": FLAG, "bytes": BYTES, "list[bytes]": ListOf(BYTES), "list[int]": ListOf(NUMBER)}
+    shapes = {
+        "bool": FLAG,
+        "bytes": BYTES,
+        "list[bytes]": ListOf(BYTES),
+        "list[int]": ListOf(NUMBER),
+    }
     if type_ not in shapes:
-        raise UnknownField(kind, name, f"{kind.__name__}.{name} has a type without a shape, {type_}")
+        raise UnknownField(
+            kind, name, f"{kind.__name__}.{name} has a type without a shape, {type_}"
+        )
     return shapes[type_].any(f"m.{name}")
 
 
@@ -90,7 +97,7 @@ def _any_entries(previous: int, is_from_peer: bool) -> Entries:
 
 
 def arrival_of(scene: Scene, m: Message) -> Arrival:
-    """Tell the spec's state that a peer has sent a message. `judge.py` claims this of the sender."""
+    """Tell the spec that a peer has sent a message. `judge.py` claims this of the sender."""
     spec, probe = scene.spec, None
     if isinstance(m, messages.AppendEntries | messages.InstallSnapshot):
         probe = Probe(m.term, m.sender, m.read_round)

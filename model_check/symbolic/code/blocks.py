@@ -16,6 +16,13 @@ class Block(NamedTuple):
     number: int
 
 
+class Lines(NamedTuple):
+    """Where a block stands."""
+
+    file: str
+    numbers: list[int]
+
+
 class Mark(ast.Pass):
     """The beginning of a block."""
 

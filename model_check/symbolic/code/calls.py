@@ -17,7 +17,15 @@ from typing import Any
 from model_check.symbolic.paths.inputs import LENGTH
 from model_check.symbolic.values import terms
 from model_check.symbolic.values.choices import resolve, truth, type_of
-from model_check.symbolic.values.lists import Items, List, Range, content_of, is_open, length, sorted_list
+from model_check.symbolic.values.lists import (
+    Items,
+    List,
+    Range,
+    content_of,
+    is_open,
+    length,
+    sorted_list,
+)
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
 from model_check.symbolic.values.streams import Stream
@@ -85,7 +93,9 @@ def _extreme(plain: Any, pick: Callable[[int, int], int]) -> Any:
     return model
 
 
-def _extreme_of_any(items: Items[Any], is_max: bool, default: Any = _MISSING, key: Any = None) -> Any:
+def _extreme_of_any(
+    items: Items[Any], is_max: bool, default: Any = _MISSING, key: Any = None
+) -> Any:
     """Any item: that it is the extreme one is only a wish."""
     if key is not None:
         raise Undecided("an extreme by a key in a list of any length has no model")
@@ -231,7 +241,9 @@ def _bisect(plain: Any) -> Any:
 def _dict(source: Any = (), /, **named: Any) -> Dict:
     source = resolve(source)
     found = source.copy() if type(source) is Dict else Dict({})
-    for key, value in () if type(source) is Dict else source.items() if type(source) is dict else source:
+    for key, value in (
+        () if type(source) is Dict else source.items() if type(source) is dict else source
+    ):
         found[key] = value
     for key, value in named.items():
         found[key] = value
@@ -355,7 +367,10 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
         (iter, _as_stream),
         (next, _next),
         (map, map_),
-        (filter, lambda keep, values: Stream(values, None, truth if keep is None else callee(keep))),
+        (
+            filter,
+            lambda keep, values: Stream(values, None, truth if keep is None else callee(keep)),
+        ),
         (zip, _zip),
         (enumerate, _enumerate),
         (reversed, _reversed),

@@ -16,7 +16,7 @@ from contextlib import contextmanager
 from types import BuiltinFunctionType, CodeType, FunctionType, ModuleType
 
 from model_check.symbolic.code import hooks
-from model_check.symbolic.code.blocks import Block
+from model_check.symbolic.code.blocks import Block, Lines
 from model_check.symbolic.code.sources import Rewritten, Source, codes_in, digest_of
 from model_check.symbolic.values.signals import Undecided
 from spec.language.errors import short_path
@@ -144,11 +144,11 @@ class Program(hooks.Program):
             parts += [home[name] for name in sorted(used & home.keys())]
         return [(name, part) for part in parts]
 
-    def lines(self) -> dict[Block, tuple[str, list[int]]]:
+    def lines(self) -> dict[Block, Lines]:
         """The file and the lines of each block of the package."""
         with self.rewritten():
             return {
-                block: (found.code.co_filename, lines)
+                block: Lines(found.code.co_filename, lines)
                 for function, found in self._rewritten.items()
                 if function in self._names and function.__module__.startswith(self.package)
                 for block, lines in found.lines.items()
@@ -199,7 +199,9 @@ class Program(hooks.Program):
                 self._sources[code.co_filename] = Source(code.co_filename)
             # A function without a name here was made after the import. Its maker has a name.
             name = self._names.get(function, f"{function.__module__}:{function.__qualname__}")
-            found = self._rewritten[function] = self._sources[code.co_filename].rewritten(code, name)
+            found = self._rewritten[function] = self._sources[code.co_filename].rewritten(
+                code, name
+            )
             self._merges |= {id(inner): False for inner in codes_in(found.code)}
             self._merges[id(found.code)] = found.merges
         self._plain[function] = code

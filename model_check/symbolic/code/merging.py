@@ -23,7 +23,9 @@ def merged(expression: Callable[[], Any]) -> Any:
     return expression() if type(value) is Opaque else value
 
 
-def assign_if(condition: object, owner: Callable[[], Any], name: str, new: Callable[[], Any]) -> bool:
+def assign_if(
+    condition: object, owner: Callable[[], Any], name: str, new: Callable[[], Any]
+) -> bool:
     """Do `if condition: owner.name = new` without a fork. Returns whether that was possible."""
     if type(condition) is not Bool:
         return False

@@ -46,7 +46,9 @@ def digest_of(code: CodeType) -> str:
         constants = [_stable(c) for c in inner.co_consts if not isinstance(c, CodeType)]
         names = inner.co_names, inner.co_varnames, inner.co_freevars, inner.co_cellvars
         counts = inner.co_argcount, inner.co_posonlyargcount, inner.co_kwonlyargcount
-        parts.append((inner.co_code, inner.co_exceptiontable, inner.co_flags, constants, names, counts))
+        parts.append(
+            (inner.co_code, inner.co_exceptiontable, inner.co_flags, constants, names, counts)
+        )
     return hashlib.sha256(repr(parts).encode()).hexdigest()[:32]
 
 
@@ -92,7 +94,9 @@ class Source:
         node.args.defaults, node.args.kw_defaults = [], [None] * len(node.args.kwonlyargs)
         enter = ast.parse(f"{HOOKS!r}.enter({name!r})", mode="eval").body
         if private:
-            enter = ast.parse(f"{HOOKS!r}.refuse('a name with `__` has no model')", mode="eval").body
+            enter = ast.parse(
+                f"{HOOKS!r}.refuse('a name with `__` has no model')", mode="eval"
+            ).body
         for part in ast.walk(enter):
             ast.copy_location(part, node)
         if isinstance(node, ast.FunctionDef):
@@ -107,7 +111,9 @@ class Source:
         shell.body[0].body = [ast.copy_location(inner, node)]  # type: ignore[attr-defined]  # a function
         with warnings.catch_warnings():
             warnings.simplefilter("ignore", SyntaxWarning)
-            module = compile(ast.fix_missing_locations(shell), self._file, "exec", dont_inherit=True)
+            module = compile(
+                ast.fix_missing_locations(shell), self._file, "exec", dont_inherit=True
+            )
         found = list(codes_in(module))[2]
         if found.co_freevars != code.co_freevars:
             raise Undecided(f"the closure of `{code.co_qualname}` has no model")

@@ -1,4 +1,4 @@
-"""Facts about all indexes. They are used only where a list is read, so no query has a quantifier."""
+"""Facts about all indexes. They are used where a list is read, so no query has a quantifier."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Holds paths against plain CPython. Only a replay refutes, and each proof has replays that pass."""
+"""Compares paths with CPython. Only a replay refutes, and each proof has replays that pass."""
 
 from __future__ import annotations
 
@@ -6,13 +6,13 @@ import enum
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from types import FunctionType, MethodType
-from typing import Any
+from typing import Any, cast
 
+from model_check.symbolic.code.hooks import Trusted
 from model_check.symbolic.code.live import fields_of
 from model_check.symbolic.paths.replay import Inputs, Replay
 from model_check.symbolic.proving.obligations import Obligation
 from model_check.symbolic.proving.results import Counterexample
-from model_check.symbolic.code.hooks import Trusted
 from model_check.symbolic.values import lists, tables
 from model_check.symbolic.values.choices import Choice, cases_of
 from model_check.symbolic.values.run import running
@@ -74,7 +74,7 @@ def plain_form(value: Any, evaluate: Callable[[Any], Any] = lambda plain: plain)
         items = lists.items_of(value)
         return [form(items.read(position)) for position in range(evaluate(items.size))]
     if type(value) is dict or isinstance(value, tables.Dict):
-        entries = tables.entries_of(value)
+        entries = tables.entries_of(cast("Any", value))
         return {repr(form(key)): form(item) for key, (when, item) in entries if evaluate(when)}
     if isinstance(value, set | frozenset | tables.SetLike):
         return {key for key, when in tables.members_of(value).items() if evaluate(when)}
@@ -82,7 +82,9 @@ def plain_form(value: Any, evaluate: Callable[[Any], Any] = lambda plain: plain)
         return value
     if isinstance(value, FunctionType | MethodType | Trusted):
         return "a function"
-    return {name: form(part) for name, part in fields_of(value).items()} | {"": type(value).__name__}
+    return {name: form(part) for name, part in fields_of(value).items()} | {
+        "": type(value).__name__
+    }
 
 
 def difference(a: Any, b: Any, place: str = "") -> str:

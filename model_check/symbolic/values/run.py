@@ -95,6 +95,9 @@ class Run(ABC):
     def approximate(self) -> None:  # noqa: B027  # optional
         """Note that a model allows more than Python, so a replay may take another way."""
 
+    def cite(self, lemma: str) -> None:  # noqa: B027  # optional
+        """Note that the proof rests on a lemma of the spec."""
+
     def show(self, label: str, text: Callable[[], str]) -> None:  # noqa: B027  # optional
         """Add a line to the report of a replay."""
 

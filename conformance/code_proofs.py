@@ -1,0 +1,75 @@
+"""The implementations that have a proof, and how to repeat a counterexample to one."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from importlib import import_module
+from typing import Final
+
+from model_check.symbolic.paths.replay import Inputs
+from model_check.symbolic.proving.campaign import prove_all
+from model_check.symbolic.proving.obligations import Settings, Subject
+from model_check.symbolic.proving.replays import replay
+from model_check.symbolic.proving.results import CodeProof
+from spec.language import IonianError
+
+PROVABLE: Final = ("raft", "paxos")
+"""Each has its obligations in the folder `proof` of the package with its name."""
+SIZES: Final = range(1, 6)
+"""The numbers of nodes for which there is a proof. Its paths multiply with each node."""
+
+
+def subject_of(name: str, nodes: int) -> Subject:
+    """The proof of an implementation in a cluster of this size. Raises IonianError."""
+    if name not in PROVABLE:
+        raise IonianError(f"{name!r} has no proof of its code; write {' or '.join(PROVABLE)}")
+    if type(nodes) is not int or nodes not in SIZES:
+        raise IonianError(f"a proof takes {SIZES[0]} to {SIZES[-1]} nodes; got {nodes!r}")
+    found: Subject = import_module(f"conformance.{name}.proof.obligations").subject(nodes)
+    return found
+
+
+def prove_code(
+    name: str,
+    nodes: int = 3,
+    settings: Settings = Settings(),
+    progress: Callable[[CodeProof], None] = lambda _: None,
+) -> CodeProof:
+    """Prove or refute that each call of an implementation follows its spec."""
+    return prove_all(partial(subject_of, name, nodes), settings, progress)
+
+
+def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs) -> None:
+    """Build the state of a counterexample, and make its call in plain Python.
+
+    A breakpoint in the implementation stops there. The report of a failure has the arguments.
+
+    Raises:
+        AssertionError: The call breaks a claim.
+        IonianError: There is no such call, or the state does not satisfy the invariant.
+    """
+    obligations = {(o.node, o.name): o for o in subject_of(name, nodes).obligations}
+    if (node, call) not in obligations:
+        raise IonianError(f"the proof of {name} has no call {call!r} at node {node} of {nodes}")
+    found = replay(obligations[node, call], inputs)
+    if found.broken is not None:
+        story = [f"{label}: {text}" for label, text in found.run.lines]
+        raise AssertionError("\n".join([found.broken.sentence, *story]))
+    if not found.has_passed:
+        raise IonianError("these inputs give no state that satisfies the invariant")
+
+
+def reproduction(proof: CodeProof) -> str:
+    """Python that repeats the counterexample of a refuted proof."""
+    outcome, subject = proof.refuted, proof.subject
+    assert outcome is not None, "the proof is refuted"
+    assert outcome.counterexample is not None, "so is this obligation"
+    call = f"{subject.name!r}, {subject.nodes}, {outcome.node}, {outcome.name!r}"
+    lines = ["from conformance.code_proofs import repeat", f"repeat({call}, {{", " "]
+    for name, value in outcome.counterexample.inputs.items():
+        item = f" {name!r}: {value!r},"
+        if len(lines[-1]) + len(item) > 76 and lines[-1].strip():
+            lines.append(" ")
+        lines[-1] += item
+    return "\n".join(lines).removesuffix(",") + "})"

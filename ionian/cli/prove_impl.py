@@ -1,0 +1,87 @@
+"""`ionian prove impl NAME`: prove that each call of an implementation follows its spec."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import click
+
+from conformance.code_proofs import PROVABLE, SIZES, prove_code
+from ionian.cli.files import json_option, write_json
+from ionian.report.check import console
+from ionian.report.code_proof import CodeProofResult, bars, count_of, print_code_proof
+from model_check.behaviour.progress import live
+from model_check.behaviour.verdict import EXIT_STATUS
+from model_check.symbolic.proving.obligations import Settings
+
+_USUAL_JOBS = 4
+"""By default there are no more, so that a machine with many cores needs no more memory."""
+_MOST_JOBS = 64
+
+
+@click.command("impl")
+@click.argument("name", type=click.Choice(PROVABLE), metavar="NAME")
+@click.option(
+    "--nodes",
+    type=click.IntRange(SIZES[0], SIZES[-1]),
+    default=3,
+    show_default=True,
+    metavar="N",
+    help="Size of the cluster. Each of its nodes is proved.",
+)
+@click.option(
+    "--jobs",
+    type=click.IntRange(1, _MOST_JOBS),
+    metavar="N",
+    help=f"Processes (default: one for each core, at most {_USUAL_JOBS}).",
+)
+@click.option("--fresh", is_flag=True, help="Also repeat what no change has reached.")
+@click.option(
+    "--timeout",
+    type=click.FloatRange(0, 10**6, min_open=True),
+    default=Settings.timeout,
+    show_default=True,
+    metavar="SECONDS",
+    help="For one query to the solver.",
+)
+@click.option(
+    "--seed",
+    type=click.IntRange(min=0),
+    default=Settings.seed,
+    show_default=True,
+    metavar="K",
+    help="Chooses the paths that CPython replays.",
+)
+@click.option("--full", is_flag=True, help="Show all lemmas, unreached lines and doubts.")
+@json_option
+def prove_impl(
+    *,
+    name: str,
+    nodes: int,
+    jobs: int | None,
+    fresh: bool,
+    timeout: float,
+    seed: int,
+    full: bool,
+    json_file: Path | None,
+) -> int:
+    """Prove that an implementation follows its spec.
+
+    NAME is raft or paxos: the code in impl/, as it stands. Each call runs on symbolic values, from
+    any state that satisfies an invariant. Z3 shows that the spec makes the same change, and that
+    the invariant holds again. A second run repeats only what a change can reach. proofs/code.md
+    has the argument.
+
+    Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive.
+    """
+    if timeout != timeout:  # noqa: PLR0124  # no range excludes it
+        raise click.BadParameter("nan is no number of seconds", param_hint="--timeout")
+    workers = jobs or min(os.cpu_count() or 1, _USUAL_JOBS)
+    settings = Settings(timeout=timeout, seed=seed, jobs=workers, fresh=fresh)
+    errors = console(stderr=True)
+    with live(errors, bars if errors.is_terminal else count_of, "reading the code") as progress:
+        proof = prove_code(name, nodes, settings, progress)
+    write_json(json_file, CodeProofResult(proof).to_json())
+    print_code_proof(console(), proof, full=full)
+    return EXIT_STATUS[proof.verdict]

@@ -1,0 +1,161 @@
+"""Shares jobs among processes. Each takes one at a time, so a process that dies loses only that."""
+
+from __future__ import annotations
+
+import multiprocessing
+import signal
+import sys
+import threading
+import time
+import traceback
+from collections.abc import Callable, Generator, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from multiprocessing import resource_tracker
+from multiprocessing.connection import Connection, wait
+from typing import Generic, TypeVar, cast
+
+from spec.language import IonianError
+from spec.language.errors import InternalError
+
+Job = TypeVar("Job")
+Result = TypeVar("Result")
+
+_SPAWN = multiprocessing.get_context("spawn")
+_STOPS = (signal.SIGINT, signal.SIGTERM)
+"""The signals that end a run in good order."""
+
+
+def _serve(begin: Callable[[], Callable[[Job], Result]], pipe: Connection) -> None:
+    """The worker process. It sends a result for each job, or one error."""
+    try:
+        work = begin()
+        while True:
+            pipe.send(work(pipe.recv()))
+    except IonianError as error:
+        pipe.send(error)
+    except (EOFError, ConnectionError):
+        pass
+    except MemoryError:
+        raise  # the parent counts the job as lost
+    except Exception as error:
+        bug = InternalError(f"internal error: {type(error).__name__}: {error}")
+        bug.add_note(traceback.format_exc())
+        pipe.send(bug)
+
+
+@contextmanager
+def interrupts_held() -> Iterator[None]:
+    """Processes that start in the body leave Ctrl-C and SIGTERM to their parent.
+
+    The parent handles such a signal after the body.
+    """
+    if sys.platform == "win32":  # Windows cannot hold signals back
+        yield
+        return
+    # The tracker unblocks interrupts when it starts, so start it before the body.
+    resource_tracker.ensure_running()
+    # Blocked for the new process, which inherits that. It does not hold one back here: another
+    # thread may take it, and Python would raise it in this one.
+    before = signal.pthread_sigmask(signal.SIG_BLOCK, _STOPS)
+    came: list[signal.Signals] = []
+
+    def note(number: int, _: object) -> None:
+        came.append(signal.Signals(number))
+
+    main = threading.current_thread() is threading.main_thread()
+    handlers = {number: signal.signal(number, note) for number in _STOPS} if main else {}
+    try:
+        yield
+    finally:
+        # In this order: a signal that was held back, or that comes now, still goes to `note`.
+        signal.pthread_sigmask(signal.SIG_SETMASK, before)
+        for number, handler in handlers.items():
+            signal.signal(number, handler)
+        if came:
+            handler = handlers[came[0]]
+            # Call the handler directly. A second signal would count as a second Ctrl-C.
+            if callable(handler):
+                handler(came[0], None)
+            else:
+                signal.raise_signal(came[0])
+
+
+class Worker(Generic[Job, Result]):
+    """A worker process and its present job.
+
+    Args:
+        begin: Runs in the new process, and returns the function that does a job.
+        lost: The result for a job whose process has died, given the reason and the seconds spent.
+    """
+
+    def __init__(
+        self,
+        begin: Callable[[], Callable[[Job], Result]],
+        lost: Callable[[Job, str, float], Result],
+    ) -> None:
+        self.pipe, theirs = _SPAWN.Pipe()
+        self.process = _SPAWN.Process(target=_serve, args=(begin, theirs), daemon=True)
+        with interrupts_held():
+            self.process.start()
+        theirs.close()
+        self.obligation: Job | None = None
+        self._lost = lost
+        self._began = 0.0
+
+    def give(self, obligation: Job) -> None:
+        """Send the process a job. `take` returns the result."""
+        self.obligation, self._began = obligation, time.perf_counter()
+        # If the process has died, `take` reports it.
+        with suppress(BrokenPipeError):
+            self.pipe.send(obligation)
+
+    def take(self) -> Result:
+        """The result. Raises the IonianError of the process, if it has had one."""
+        assert self.obligation is not None
+        obligation, self.obligation = self.obligation, None
+        try:
+            found = self.pipe.recv()
+        except (EOFError, ConnectionError):
+            self.process.join()
+            reason = f"the solver's process ended ({_ending(self.process.exitcode)})"
+            return self._lost(obligation, reason, time.perf_counter() - self._began)
+        if isinstance(found, IonianError):
+            raise found
+        return cast("Result", found)
+
+    def stop(self) -> None:
+        """End the process at once."""
+        self.process.kill()
+        self.process.join()
+        self.pipe.close()
+
+
+def _ending(status: int | None) -> str:
+    if status is None or status >= 0:
+        return f"exit status {status}; out of memory?"
+    return f"{signal.Signals(-status).name}; out of memory?"
+
+
+def share(
+    jobs: Sequence[Job], new_worker: Callable[[], Worker[Job, Result]], count: int
+) -> Generator[Result, None, None]:
+    """The results as they come, from at most `count` workers. Close it to end the processes."""
+    waiting = list(reversed(jobs))
+    workers: list[Worker[Job, Result]] = []
+    try:
+        for _ in range(min(count, len(jobs))):
+            workers.append(new_worker())
+            workers[-1].give(waiting.pop())
+        while busy := [w for w in workers if w.obligation is not None]:
+            ready = wait([w.pipe for w in busy])
+            for worker in [w for w in busy if w.pipe in ready]:
+                yield worker.take()
+                if not waiting:
+                    continue
+                if not worker.process.is_alive():
+                    worker.stop()
+                    workers[workers.index(worker)] = worker = new_worker()
+                worker.give(waiting.pop())
+    finally:
+        for worker in workers:
+            worker.stop()

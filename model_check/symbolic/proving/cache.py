@@ -1,0 +1,109 @@
+"""Keeps proved obligations, so that a proof repeats only what a change can reach.
+
+An obligation depends on the engine, on the text of the proof and the spec, on all classes and
+constants of the code, and on the bodies of the functions that some path has entered. No other
+function can matter: every path of the old code is then a path of the new one.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import importlib
+import sys
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+
+import msgspec
+import z3
+
+from model_check.behaviour.cache_folder import cache_root
+from model_check.behaviour.files import write_file
+from model_check.symbolic.code.blocks import Block
+from model_check.symbolic.code.live import Program
+from model_check.symbolic.proving.obligations import Obligation, Subject
+from model_check.symbolic.proving.results import Outcome
+from spec.language import IonianError
+
+_VERSIONS = 4
+"""Of the code, for each obligation. So to undo a change costs no proof."""
+_FOLDERS = 24
+"""The cache keeps so many of the latest proofs."""
+
+
+class _Kept(msgspec.Struct, frozen=True):
+    digests: dict[str, str]
+    reached: set[Block]
+    lemmas: set[str]
+    paths: int
+    replays: int
+    compared: int
+
+
+@cache  # a later edit of a file does not change what this process has imported
+def digest_of_sources(packages: tuple[str, ...]) -> str:
+    """It changes with the engine, with each file of these packages, with Python and with Z3."""
+    found = hashlib.sha256(f"{sys.version} {sys.flags.optimize} {z3.get_version()}".encode())
+    for package in ("model_check.symbolic", *packages):
+        folder = Path(importlib.import_module(package).__path__[0])
+        for file in sorted(folder.rglob("*.py")):
+            found.update(f"{file.relative_to(folder)}:".encode())
+            found.update(hashlib.sha256(file.read_bytes()).digest())
+    return found.hexdigest()
+
+
+class Cache:
+    """The proved obligations of one subject. A file that is damaged or unwritable is left out."""
+
+    def __init__(self, program: Program, subject: Subject, seed: int) -> None:
+        self._digests = program.digests
+        key = digest_of_sources(subject.sources), program.outline, subject.name, subject.nodes, seed
+        self._folder = cache_root() / "code-proofs" / _name_for(key)
+
+    def find(self, obligation: Obligation) -> Outcome | None:
+        """The outcome of an earlier proof that still holds."""
+        outcome = Outcome(obligation.name, obligation.node, is_reused=True)
+        for kept in self._read(outcome):
+            if kept.digests == self._digests_of(set(kept.digests)):
+                fields = msgspec.structs.asdict(kept)
+                return replace(outcome, executed=set(fields.pop("digests")), **fields)
+        return None
+
+    def keep(self, outcome: Outcome) -> None:
+        """Keep an outcome, if it is a proof."""
+        if not outcome.is_proved:
+            return
+        digests = self._digests_of(outcome.executed)
+        counts = outcome.paths, outcome.replays, outcome.compared
+        new = _Kept(digests, outcome.reached, outcome.lemmas, *counts)
+        older = [kept for kept in self._read(outcome) if kept.digests != digests]
+        with suppress(OSError, IonianError):
+            if not self._folder.exists():
+                self._make_room()
+            write_file(self._file(outcome), msgspec.json.encode([new, *older][:_VERSIONS]).decode())
+
+    def _digests_of(self, functions: set[str]) -> dict[str, str]:
+        # A function without a digest was made during the proof, by one that has a digest.
+        return {name: self._digests.get(name, "") for name in functions}
+
+    def _file(self, outcome: Outcome) -> Path:
+        return self._folder / f"{_name_for((outcome.name, outcome.node))}.json"
+
+    def _read(self, outcome: Outcome) -> list[_Kept]:
+        try:
+            return msgspec.json.decode(self._file(outcome).read_bytes(), type=list[_Kept])
+        except (OSError, msgspec.DecodeError):
+            return []
+
+    def _make_room(self) -> None:
+        self._folder.mkdir(parents=True, exist_ok=True)
+        folders = sorted(self._folder.parent.iterdir(), key=lambda folder: folder.stat().st_mtime)
+        for old in folders[:-_FOLDERS]:
+            for file in old.glob("*.json"):
+                file.unlink()
+            old.rmdir()
+
+
+def _name_for(key: object) -> str:
+    return hashlib.sha256(repr(key).encode()).hexdigest()[:32]
