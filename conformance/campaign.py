@@ -11,6 +11,7 @@ from typing import Final
 from conformance.explaining.reason import reason_of
 from conformance.explaining.shorten import shorten
 from conformance.judging.safety import MONITORED, NOT_SEEN
+from conformance.judging.sampling import FAILED, HELD
 from conformance.judging.violation import RefinementViolation
 from conformance.making.outcome import Failure
 from conformance.making.runs import UNDECIDED, Runs
@@ -76,6 +77,11 @@ class Campaign:
         return {a.name: self.covered[a.name] for a in self.subject.spec.ir.actions}
 
     @property
+    def invariant_failures(self) -> list[str]:
+        """Why the invariant of the code's proof did not hold in some real states."""
+        return sorted(name.removeprefix(FAILED) for name in self.covered if name.startswith(FAILED))
+
+    @property
     def spec_file(self) -> str:
         """The file of the spec."""
         return self.subject.spec.__module__.replace(".", "/") + ".py"
@@ -135,6 +141,8 @@ class Campaign:
         }
         if self.covered[MONITORED]:
             found["monitor"] = {"checked": list(PROPERTIES.values()), "runs": self.covered[MONITORED], "not_seen": list(NOT_SEEN)}
+        if self.covered[HELD] or self.invariant_failures:
+            found["invariant"] = {"runs": self.covered[HELD], "failures": self.invariant_failures}
         if self.failure is None and self.objection:
             found["objection"] = self.objection
         if self.failure is not None:

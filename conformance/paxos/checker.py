@@ -7,9 +7,11 @@ chosen must be chosen: a quorum has voted for it in one ballot.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from functools import partial
 
 from conformance.judging.checker import HUGE, WrongEvent
+from conformance.judging.sampling import Sampler
 from conformance.paxos.acceptors import PaxosChecker
 from conformance.paxos.mapping import CheckedNode, stored, translate
 from conformance.paxos.translation import Translation
@@ -33,6 +35,16 @@ class Checker(PaxosChecker):
         super().__init__(Run(spec), translation, CheckedNode, Accept)
         self.hosts = hosts
         self._chosen: set[bytes] = set()
+        self.sampler = Sampler(partial(_evaluate_invariant, hosts))
+
+    def __call__(self, event: events.Event) -> None:
+        """Check the state after an event."""
+        super().__call__(event)
+        self.sampler(event)
+
+    def covered(self) -> set[str]:
+        """The invariant of the code's proof."""
+        return self.sampler.findings
 
     def check(self, event: events.Event) -> None:
         """Check the state after an event."""
@@ -62,3 +74,11 @@ class Checker(PaxosChecker):
         ballots = self.translation.legend()
         counts = listed(f"{votes[ballot]} in ballot {ballots[f'ballot={ballot}']}" for ballot in sorted(votes))
         return f"no quorum accepted it in one ballot: of {len(self.hosts)} nodes, only {counts}"
+
+
+def _evaluate_invariant(
+    hosts: Mapping[int, CheckedNode], history: Sequence[events.Event], me: int
+) -> str | None:
+    from conformance.paxos.proof.monitor import evaluate  # noqa: PLC0415  # imports Z3
+
+    return evaluate(hosts, history, me)

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cache
+from functools import cache, partial
 from typing import Any
 
 from conformance.judging.checker import HUGE, RefinementChecker, WrongEvent
 from conformance.judging.describe import describe_event
 from conformance.judging.safety import MONITORED, NodeFacts, Safety
+from conformance.judging.sampling import Sampler
 from conformance.judging.search import Candidates
 from conformance.judging.violation import Difference, RefinementViolation, sent_before_written
 from conformance.raft.comparison import Comparison
@@ -85,6 +86,7 @@ class Checker(RefinementChecker):
         self.reads, self.beliefs = self.rules.reads, self.rules.beliefs
         self._watches = {n: self._watch(s) for n, s in self.nodes.items()}
         self.safety = Safety()
+        self.sampler = Sampler(partial(_evaluate_invariant, hosts))
         self._empty = 0
         self._tracked = {n: TrackedNode(s, s.view) for n, s in self.nodes.items()}
         self._handlers: dict[type, Callable[[TrackedNode, Any], None]] = {
@@ -110,10 +112,11 @@ class Checker(RefinementChecker):
         if self.safety.is_broken:
             self._explain(tracked, tracked.writing + tracked.pending)  # the spec may know the cause
             raise self.safety.violation(self.events, event)
+        self.sampler(event)
 
     def covered(self) -> set[str]:
-        """The kinds of beliefs that were compared, and the monitor."""
-        return self.beliefs.shown | {MONITORED}
+        """The kinds of beliefs that were compared, the monitor, and the invariant of the code's proof."""
+        return self.beliefs.shown | {MONITORED} | self.sampler.findings
 
     def abstract_state(self) -> Hashable:
         """For each node: whether it leads, the ranks of its log by last term and by length, and whether its log conflicts with the most recent one."""
@@ -324,6 +327,14 @@ class Checker(RefinementChecker):
         for m in translated:
             candidates.setdefault(type(m), []).append(m)
         return candidates
+
+
+def _evaluate_invariant(
+    hosts: Mapping[int, RaftHost], history: Sequence[events.Event], me: int
+) -> str | None:
+    from conformance.raft.proof.monitor import evaluate  # noqa: PLC0415  # imports Z3
+
+    return evaluate(hosts, history, me)
 
 
 def _node(host: RaftHost) -> Raft:

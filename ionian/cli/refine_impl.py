@@ -14,6 +14,7 @@ from rich.text import Text
 from conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS, Campaign, find_implementation
 from conformance.judging.progress import Stuck
 from conformance.judging.safety import MONITORED, NOT_SEEN
+from conformance.judging.sampling import HELD
 from conformance.judging.violation import BrokenDuty, RefinementViolation
 from conformance.making.runs import GUIDED, ROUTED, SCRIPTED, UNDECIDED
 from ionian.cli.common import stats_option
@@ -121,10 +122,20 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         put(out, f"including {listed(kinds)}", 2)
     if campaign.covered[MONITORED]:
         put(out, f"monitor: all states are safe; not seen: {', '.join(NOT_SEEN)}", 2)
+    _print_invariant(out, campaign)
     if campaign.subject.proof:
         put(out, f"proof of this spec (not run now): ionian prove {campaign.subject.proof}", 0)
     put(out, f"not covered: {'; '.join(_gaps(campaign))}", 0)
     put(out, f"next: {_command(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}", 0)
+
+
+def _print_invariant(out: Console, campaign: Campaign) -> None:
+    """Print whether the invariant of the code's proof held in the states that were sampled."""
+    invariant = f"the invariant of `ionian prove impl {campaign.subject.name}`"
+    if failures := campaign.invariant_failures:
+        put(out, f"note: {invariant} fails in a real state: {failures[0]}", 2)
+    elif campaign.covered[HELD]:
+        put(out, f"{invariant} held in {counted(campaign.covered[HELD], 'sampled run')}", 2)
 
 
 def _gaps(campaign: Campaign) -> list[str]:

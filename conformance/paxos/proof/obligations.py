@@ -55,6 +55,9 @@ STRANGER = 99
 OF_REPLIES = ("validity", "promises_report_votes")
 OF_KNOWN_MESSAGES = ("one_proposal_per_ballot", "one_promise_per_ballot")
 """The lemmas of the spec's proof that the obligations use."""
+_SHOWN = (
+    "state", "phase", "chosen", "_proposed", "_promises", "_accepted", "_highest_seen", "_votes",
+)  # fmt: skip
 _KNOWS_ITS_DISK = Claim("The machine knows which state its disk has, or will have.")
 
 
@@ -147,9 +150,8 @@ class Scene:
 
     def show(self, label: str) -> None:
         """The fields that the protocol has, in a replay."""
-        names = ("state", "phase", "chosen", "_proposed", "_promises", "_accepted", "_votes")
         found = vars(self.w.machine)
-        now.run.show(label, lambda: ", ".join(f"{n} {found[n]}" for n in names if found.get(n)))
+        now.run.show(label, lambda: "\n".join(f"{n} = {found[n]}" for n in _SHOWN if found.get(n)))
 
     def check_shapes(self) -> None:
         """Raises Undecided unless this is again a machine that a scene could begin with."""
@@ -165,7 +167,7 @@ class Scene:
             now.run.claim("A message names its sender.", m.sender == w.me)
             if isinstance(m, Prepare | Accept):
                 now.run.claim("A node proposes only in its own ballots.", m.ballot.proposer == w.me)
-            now.run.claim(f"The spec sends this {type(m).__name__}.", w.has_sent(m))
+            now.run.claim(f"The spec can send the same {type(m).__name__}.", w.has_sent(m))
 
     def judge_chosen(self, before: Proposal | None) -> None:
         """Claim that a value which the machine takes as chosen is chosen."""
@@ -282,8 +284,8 @@ def subject(count: int) -> Subject:
         nodes=count,
         obligations=[
             Obligation(name, me, partial(_prepare, body, me, count))
-            for name, body in bodies.items()
             for me in range(1, count + 1)
+            for name, body in bodies.items()
         ],
         spec="paxos",
         rules=paxos().rules,

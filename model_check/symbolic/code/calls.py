@@ -270,9 +270,17 @@ def _getattr(thing: object, name: str, default: Any = _MISSING) -> Any:
 
 
 def _setattr(thing: object, name: str, value: object) -> None:
+    setattr(changing(thing, name), name, value)
+
+
+def changing(thing: object, name: str) -> Any:
+    """The object whose attribute is about to change."""
+    if now.path is None:
+        return thing
     thing = resolve(thing)
-    now.path.writes.field(thing, name)
-    setattr(thing, name, value)
+    if not isinstance(getattr(type(thing), name, None), property):  # its setter asks again
+        now.path.writes.field(thing, name)
+    return thing
 
 
 def _set_frozen(thing: object, name: str, value: object) -> None:

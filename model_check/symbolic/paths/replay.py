@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Callable, Mapping
@@ -16,6 +17,11 @@ Inputs: TypeAlias = Mapping[str, Scalar | Mapping[int, Scalar]]
 
 LONGEST = 300_000
 """A replay gives up at a longer list or log."""
+_LONG_LIST = re.compile(r"\[((?:[^\[\],]*, ){6})((?:[^\[\],]*, ){2,}[^\[\],]*)\]")
+
+
+def _abridged(found: re.Match[str]) -> str:
+    return f"[{found[1]}... {found[0].count(', ') + 1} in all]"
 
 
 class Replay(Run):
@@ -79,7 +85,7 @@ class Replay(Run):
 
     def show(self, label: str, text: Callable[[], str]) -> None:
         """Keep a line for the report."""
-        self.lines.append((label, text()))
+        self.lines.append((label, _LONG_LIST.sub(_abridged, text())))
 
     def observe(self, *values: object) -> None:
         """Keep them for the comparison."""

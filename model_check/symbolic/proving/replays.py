@@ -43,6 +43,22 @@ def replay(obligation: Obligation, inputs: Inputs, without: str = "") -> Replaye
     return Replayed(run, has_passed=True)
 
 
+def complaint_of(claims: Callable[[], None]) -> str:
+    """Why claims about plain values do not hold; empty if they do."""
+    with running(Replay({})):
+        try:
+            claims()
+        except Violation as violation:
+            return f"{violation.claim.sentence} ({violation.claim.place})"
+        except Undecided as error:
+            return error.reason
+        except PathEnd:
+            return "a log is too long"
+        except (AttributeError, TypeError, ValueError, LookupError) as error:
+            return f"it cannot read the node: {type(error).__name__}: {error}"
+    return ""
+
+
 def explained(obligation: Obligation, found: Replayed, rules: list[str]) -> Counterexample:
     """The counterexample with few inputs, and with the rule without which its claim holds."""
     claim = found.broken

@@ -39,6 +39,12 @@ class Stream(Mutable):
     def __iter__(self) -> Self:
         return self
 
+    def __len__(self) -> int:
+        raise TypeError("an iterator has no length")  # `[*stream]` asks, and then iterates
+
+    def __bool__(self) -> bool:
+        return True
+
     def __next__(self) -> Any:
         self.changes()
         if self._iterator is None:

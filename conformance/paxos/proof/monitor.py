@@ -1,0 +1,62 @@
+"""Evaluates the invariants in a real state of a cluster. The spec has its real messages."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from conformance.paxos.mapping import translate
+from conformance.paxos.proof.fields import Fields
+from conformance.paxos.proof.invariant import ACCEPTOR, LEARNER, PROPOSER
+from conformance.paxos.proof.world import World, new_state
+from impl.host import events
+from impl.host.paxos_host import PaxosHost
+from impl.paxos import Message, Prepare, Promise
+from model_check.symbolic.proving.replays import complaint_of
+from model_check.symbolic.shapes import Objects, Shaped
+from model_check.symbolic.spec.values import Members
+from model_check.symbolic.values.choices import mapped
+
+
+def evaluate(hosts: Mapping[int, Any], history: Sequence[events.Event], me: int) -> str | None:
+    """What is wrong with the invariants at a node; None if the proof does not cover the node."""
+    node = hosts[me].node
+    if node is None or hosts[me].config.quorums is not None:
+        return None
+
+    def claim() -> None:
+        spec, shapes = new_state(me, tuple(hosts)), Fields(tuple(hosts))
+        w = World(node.acceptor, spec)
+        for name in ("prepares", "promises", "accepts", "accepteds"):
+            spec.write(name, (), Members([]))
+        translated = {translate(m, w.names) for m in _made(hosts[me], history)}
+        for name, message in filter(None, translated):
+            spec.read(name).known.append((True, message))
+        spec.write("max_bal", (me,), mapped(node.acceptor.state.max_bal, w.names.ballot))
+        spec.write("max_vote", (me,), w.names.vote(node.acceptor.state.max_vote))
+        Objects().check(
+            Shaped(node.acceptor, shapes.acceptor, node.acceptor),
+            Shaped(node.proposer, shapes.proposer, node.proposer),
+            Shaped(node.learner, shapes.learner, node.learner),
+        )
+        ACCEPTOR.claim(w)
+        PROPOSER.claim(World(node.proposer, spec))
+        LEARNER.claim(World(node.learner, spec))
+
+    return complaint_of(claim)
+
+
+def _made(host: PaxosHost, history: Sequence[events.Event]) -> list[Message]:
+    """All messages that have left a node, and those that wait at this one."""
+    made = [m for event in history if type(event) is events.FinishWrite for m in event.messages]
+    assert host.node is not None, "the node is up"
+    for machine in (host.node.acceptor, host.node.proposer):
+        made += machine._outbox
+    made += [m for _, waiting in host.writing or () for m in waiting]
+    state, own = host.node.acceptor.state, [event for event in history if event.host == host.id]
+    if any(type(event) is events.Crash for event in own):
+        # A crash may have kept the last promise on the disk, and lost its message.
+        heard = [event.message for event in own if type(event) is events.Deliver]
+        asked = [m for m in heard if type(m) is Prepare and m.ballot == state.max_bal]
+        made += [Promise(m.ballot, host.id, m.sender, state.max_vote) for m in asked]
+    return made

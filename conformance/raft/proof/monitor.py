@@ -1,0 +1,141 @@
+"""Evaluates the invariant in a real state of a cluster.
+
+The spec's variables come from the real disk, the real write in flight and the real messages. The
+few that no run shows get the values that suit the node best: the invariant must hold for some.
+"""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from conformance.raft.mapping import ROLES
+from conformance.raft.proof import fields
+from conformance.raft.proof.invariant import INVARIANT, Echo, Leadership
+from conformance.raft.proof.world import Log, Watched, World, as_log, durable_raft, entry, new_state
+from impl.host import RaftHost, events
+from impl.raft import MemoryStorage, Raft, Ready, Role, Snapshot, messages
+from model_check.symbolic.proving.replays import complaint_of
+from model_check.symbolic.shapes import Objects, Shaped
+from model_check.symbolic.spec.values import Entries, Members
+
+
+def evaluate(hosts: Mapping[int, RaftHost], history: Sequence[events.Event], me: int) -> str | None:
+    """What is wrong with the invariant at a node; None if the proof does not cover the node."""
+    host = hosts[me]
+    node, disk, config = host.node, host.disk.storage, host.config
+    if node is None or type(disk) is not MemoryStorage:
+        return None
+    if config.dynamic_members or config.lease_ticks:
+        return None
+
+    def claim() -> None:
+        w = _world_of(hosts, me, node, disk)
+        _note_messages(w, history)
+        _watch_a_read(w)
+        shapes = fields.fields_for(me, tuple(hosts))
+        tables = [(node, shapes.node), (node.log, fields.LOG), (w.storage, shapes.storage)]
+        tables += [(p, fields.PROGRESS) for p in node.followers]  # type: ignore[misc]  # any object
+        Objects().check(*[Shaped(thing, table, thing) for thing, table in tables])
+        INVARIANT.claim(w)
+
+    return complaint_of(claim)
+
+
+def _world_of(hosts: Mapping[int, RaftHost], me: int, node: Raft, disk: MemoryStorage) -> World:
+    host = hosts[me]
+    storage = _after_write(disk, host.writing)
+    states = {s.last_index: s.data for s in _snapshots(hosts, storage)}
+    spec = new_state(durable_raft(), me, tuple(hosts))
+    applied = _applied(host.applied_index, host.writing)
+    w = World(node, storage, spec, applied, states.__getitem__, Watched(0, b"", 0))
+    mine, log = w.mine, node.log
+    mine.current_term, mine.voted_for = node.current_term, node.voted_for
+    mine.role, mine.commit_index = ROLES[node.role], node.commit_index
+    mine.ready_term = storage.hard_state().current_term
+    mine.ready_vote = storage.hard_state().voted_for
+    mine.ready_log, mine.ready_commit = _log_in(storage), applied
+    mine.disk_term, mine.disk_vote = disk.hard_state().current_term, disk.hard_state().voted_for
+    mine.disk_log = _log_in(disk)
+    mine.snapshot_index = _last_index(disk.snapshot())
+    stable = mine.ready_log if log.snapshot is None else _up_to(log.snapshot)
+    mine.log = stable.then(log.offset, w.tail.last, w.tail)
+    if w.awaits_no_snapshot:
+        mine.unchanged = log.offset - 1 if host.writing is None else log.unchanged
+    if host.writing is None:
+        mine.written = mine.ready_log.last
+    elif log.snapshot is None:
+        mine.written = log.offset - 1
+    for p in node.followers:
+        spec.write("match_index", (me, p.id), p.match_index)
+    return w
+
+
+def _after_write(disk: MemoryStorage, ready: Ready | None) -> MemoryStorage:
+    storage = copy.copy(disk)
+    storage._terms, storage._commands = list(disk._terms), list(disk._commands)
+    if ready is not None and ready.hard_state is not None:
+        storage.set_hard_state(ready.hard_state)
+    if ready is not None and ready.snapshot is not None:
+        storage.restore(ready.snapshot)
+    if ready is not None and ready.entries is not None:
+        storage.append(ready.entries)
+    return storage
+
+
+def _applied(before: int, ready: Ready | None) -> int:
+    if ready is not None and ready.committed is not None:
+        return ready.committed.last_index
+    return max(before, _last_index(ready and ready.snapshot))
+
+
+def _snapshots(hosts: Mapping[int, RaftHost], storage: MemoryStorage) -> list[Snapshot]:
+    """All in the cluster. Those of the same index must have the same state."""
+    found = [storage.snapshot()]
+    for host in hosts.values():
+        found += [host.disk.storage.snapshot(), host.node and host.node.log.snapshot]
+    return [snapshot for snapshot in found if snapshot is not None]
+
+
+def _last_index(snapshot: Snapshot | None) -> int:
+    return 0 if snapshot is None else snapshot.last_index
+
+
+def _up_to(snapshot: Snapshot) -> Log:
+    """No real state has the entries before a snapshot. So they all count as its last one."""
+    return Entries(0, snapshot.last_index, lambda _: entry(snapshot.last_term, b""))
+
+
+def _log_in(storage: MemoryStorage) -> Log:
+    first = storage.first_index()
+    stored = as_log(first, storage._terms, storage._commands)
+    compacted = _up_to(Snapshot(first - 1, storage.term(first - 1), b""))
+    return compacted.then(first, stored.last, stored)
+
+
+def _note_messages(w: World, history: Sequence[events.Event]) -> None:
+    """What the node has heard and sent in its present term."""
+    term, own = w.node.current_term, [event for event in history if event.host == w.me]
+    heard = [e.message for e in own if type(e) is events.Deliver and e.message.term == term]
+    sent = [m for e in own if type(e) is events.BeginWrite for m in e.messages if m.term == term]
+    requests = messages.AppendEntries | messages.InstallSnapshot
+    leaders = {m.sender for m in heard if isinstance(m, requests)}
+    leaders |= {w.me} if w.node.role is Role.LEADER else set()
+    votes = [m for m in heard if type(m) is messages.VoteReply and not m.pre_vote]
+    replies = [m for m in heard if type(m) is messages.AppendReply]
+    w.spec.write("leaders", (), _set_of({Leadership(term, n) for n in leaders}))
+    w.spec.write("echoes", (), _set_of({Echo(term, m.sender, m.read_round) for m in replies}))
+    w.mine.votes_granted = _set_of({w.me, *[m.sender for m in votes if m.vote_granted]})
+    w.mine.sent_round = max([m.read_round for m in sent if isinstance(m, requests)], default=0)
+
+
+def _set_of(members: set[Any]) -> Members[Any]:
+    return Members([(True, member) for member in members])
+
+
+def _watch_a_read(w: World) -> None:
+    for read_round, index, requester, context in w.node.reads[:1]:
+        w.watched = Watched(requester, context, index)
+        w.mine.reading = True
+        w.mine.awaited_round = min(read_round - 1, w.mine.sent_round)

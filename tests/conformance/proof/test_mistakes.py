@@ -1,0 +1,187 @@
+"""Mistakes in safety are refuted, each with a counterexample that plain Python repeats."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import pytest
+
+from conformance.code_proofs import reproduction
+from ionian.report.code_proof import CodeProofResult
+from tests.conformance.proof.editing import Edit, edited, prove_calls
+
+
+@dataclass(frozen=True)
+class Mistake:
+    """`broken` is a part of the broken claim, or of its rule."""
+
+    name: str
+    edit: Edit
+    call: str
+    broken: str
+    nodes: int = 3
+    mark: str = "slow"
+
+
+_CUT = "if log.unchanged < index:"
+DEFECTS = [
+    Mistake(
+        "a write whose end was replaced counts for nothing",
+        Edit("raft.core", _CUT, "if False:"),
+        "advance, not leading",
+        "a write leaves unchanged entries alone",
+    ),
+    Mistake(
+        "such a write counts only for applied entries, so the next repeats acknowledged ones",
+        Edit(
+            "raft.core",
+            "log.unchanged, log.term(log.unchanged) or 0",
+            "min(log.unchanged, self.handed_index), "
+            "log.term(min(log.unchanged, self.handed_index)) or 0",
+        ),
+        "advance, not leading",
+        "a write leaves unchanged entries alone",
+    ),
+    Mistake(
+        "a write counts for entries behind a newer snapshot",
+        Edit("raft.core", _CUT, "if log.unchanged < index and log.snapshot is None:"),
+        "advance, not leading",
+        "A received snapshot stands for the log before the tail",
+    ),
+    Mistake(
+        "a snapshot leaves the last write valid",
+        Edit("raft.log", "        self.unchanged = 0\n", ""),
+        "InstallSnapshot, not leading",
+        "a write leaves unchanged entries alone",
+    ),
+]
+IN_RAFT = [
+    Mistake(
+        "a second vote in a transfer",
+        Edit("raft.election", "and node.voted_for in (None, m.sender)", "and (m.transfer or node.voted_for in (None, m.sender))"),
+        "RequestVote, not leading",
+        "vote once per term",
+        mark="refinement",
+    ),
+    Mistake(
+        "seven commands change a list that a message holds",
+        Edit("raft.log", "len(commands)\n        if self._run is None:", "len(commands)\n        if self._run is None or len(commands) == 7:"),
+        "propose, leading",
+        "Entries that were handed out never change",
+    ),
+    Mistake(
+        "a leader commits an entry of an earlier term",
+        Edit("raft.replication", "node.log.term(index) == node.current_term", "node.log.last_term == node.current_term"),
+        "advance, leading",
+        "commit only entries of the current term",
+    ),
+    Mistake(
+        "two of four are a majority",
+        Edit("raft.quorum", "len(voters) // 2 + 1", "len(voters) // 2 + (len(voters) != 4)"),
+        "VoteReply, not leading",
+        "leader needs a majority of votes",
+        nodes=4,
+    ),
+    Mistake(
+        "the reply to a heartbeat leaves before the write",
+        Edit(
+            "raft.replication",
+            "node.send_after_write(AppendReply(term, node.id, m.sender, True,",
+            "(node.send_after_write if entries.terms else node.send)(AppendReply(term, node.id, m.sender, True,",
+        ),
+        "AppendEntries, leading",
+        "an acknowledgement waits for the write",
+    ),
+    Mistake(
+        "a heartbeat has the last term of the log",
+        Edit("raft.replication", "prev_log_index, prev_log_term, NO_ENTRIES)", "prev_log_index, node.log.last_term, NO_ENTRIES)"),
+        "ready, leading",
+        "The spec can send the same AppendEntries",
+    ),
+    Mistake(
+        "no consistency check above index 10,000",
+        Edit("raft.replication", "if log.term(prev_log_index) != m.prev", "if prev_log_index <= 10_000 and log.term(prev_log_index) != m.prev"),
+        "AppendEntries, leading",
+        "AppendEntries consistency check",
+        mark="long",
+    ),
+    Mistake(
+        "an entry is skipped after a full batch",
+        Edit("raft.core", "+= len(committed.terms)", "+= len(committed.terms) + (len(committed.terms) == 4096)"),
+        "ready, not leading",
+        "The next entry for the state machine follows the last one",
+        mark="long",
+    ),
+    Mistake(
+        "a longer log survives a snapshot",
+        Edit("raft.replication", "elif node.log.term(match_index)", "elif node.log.last_index > match_index or node.log.term(match_index)"),
+        "InstallSnapshot, not leading",
+        "the spec's log",
+    ),
+    Mistake(
+        "a replaced entry stays stable",
+        Edit("raft.log", "min(self.offset, index)", "min(self.offset, index + 1)"),
+        "AppendEntries, leading",
+        "the spec's log",
+    ),
+    Mistake(
+        "a much longer log wins the vote",
+        Edit("raft.log", "return (last_term, last_index) >=", "return last_index > self.last_index + 10_000 or (last_term, last_index) >="),
+        "RequestVote, not leading",
+        "candidate's log must be up to date",
+    ),
+    Mistake(
+        "a read is answered a round early",
+        Edit("raft.reads", "if read_round > confirmed:", "if read_round > confirmed + 1:"),
+        "advance, leading",
+        "read",
+    ),
+    Mistake(
+        "a storage keeps one replaced entry",
+        Edit("raft.storage", "if keep != len(self._terms):", "if keep + 1 != len(self._terms):"),
+        "ready, not leading",
+        "a write ends with the log on disk",
+    ),
+]
+IN_PAXOS = [
+    Mistake(
+        "an acceptor compares only rounds",
+        Edit("paxos.acceptor", "message.ballot < max_bal", "message.ballot.round < max_bal.round"),
+        "acceptor, Accept",
+        "keep the promise",
+        mark="refinement",
+    ),
+    Mistake(
+        "a proposer keeps the votes of its last ballot",
+        Edit("paxos.proposer", "self._promises, self._accepted = {}, set()", "self._promises = {}"),
+        "proposer, tick",
+        "Each vote that the proposer counts was cast in its ballot",
+    ),
+    Mistake(
+        "saved rounds stop at 10,000",
+        Edit("paxos.proposer", "ProposerState(self.ballot.round)", "ProposerState(min(self.ballot.round, 10_000))"),
+        "proposer, tick",
+        "The spec can send the same Prepare",
+    ),
+]
+
+
+def _case(mistake):
+    return pytest.param(mistake, id=mistake.name, marks=getattr(pytest.mark, mistake.mark))
+
+
+@pytest.mark.parametrize("mistake", map(_case, [*DEFECTS, *IN_RAFT, *IN_PAXOS]))
+def test_a_mistake_is_refuted(mistake):
+    with edited(mistake.edit):
+        proof = prove_calls(mistake.edit.module.split(".")[0], mistake.call, nodes=mistake.nodes)
+        report = str(CodeProofResult(proof))
+        assert proof.verdict == "refuted", report
+        claim = proof.refuted.counterexample.claim
+        with pytest.raises(AssertionError) as repeated:
+            exec(reproduction(proof), {})
+    assert str(repeated.value).startswith(claim.sentence)
+    assert mistake.broken in f"{claim.sentence} {claim.rule}", report
+    exec(reproduction(proof), {})  # the unchanged code passes the same call
+    story = report.partition("\n\n")[2].splitlines()
+    assert len(story) < 24, report
+    assert max(map(len, report.splitlines())) <= 80, report

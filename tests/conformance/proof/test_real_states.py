@@ -1,0 +1,52 @@
+"""The random runs evaluate the invariant of the proof in real states."""
+
+from __future__ import annotations
+
+import pytest
+
+from conformance.campaign import IMPLEMENTATIONS
+from conformance.judging.sampling import FAILED, HELD, Sampler
+from conformance.raft.proof.invariant import INVARIANT
+from ionian.cli.main import run
+from model_check.symbolic.values.signals import Claim
+from tests.conformance.proof.editing import Edit, edited
+
+
+def findings(name, seeds):
+    outcomes = [IMPLEMENTATIONS[name].chaos(seed, 3) for seed in seeds]
+    assert not any(outcome.failure for outcome in outcomes)
+    return {found for outcome in outcomes for found in outcome.covered if "invariant" in found}
+
+
+@pytest.fixture
+def often(monkeypatch):
+    monkeypatch.setattr(Sampler, "moments", range(1, 10**6, 3))
+
+
+@pytest.mark.usefixtures("often")
+@pytest.mark.parametrize("seeds", [1, pytest.param(60, marks=pytest.mark.long)])
+@pytest.mark.parametrize("name", ["raft", "paxos"])
+def test_the_invariant_holds_in_real_states(name, seeds):
+    assert findings(name, range(seeds * (1 if name == "raft" else 4))) == {HELD}
+
+
+@pytest.mark.usefixtures("often")
+def test_a_clause_that_real_states_break_is_named(monkeypatch):
+    monkeypatch.setitem(INVARIANT.clauses, lambda w: w.is_idle, Claim("No node writes.", place="here"))
+    assert findings("raft", [0]) == {HELD, FAILED + "No node writes. (here)"}
+
+
+@pytest.mark.usefixtures("often")
+def test_a_node_that_forgets_its_write_is_noticed():
+    with edited(Edit("raft.core", "log.unchanged = log.last_index", "log.unchanged = log.last_index + 1")):
+        outcome = IMPLEMENTATIONS["raft"].chaos(0, 3)
+    assert any(found.startswith(FAILED + "Up to the spec's `unchanged`") for found in outcome.covered)
+
+
+def test_the_command_says_whether_it_held(capsys):
+    assert run(["refine", "impl", "paxos", "--seeds", "2"]) == 0
+    assert "the invariant of `ionian prove impl paxos` held in " in capsys.readouterr().out
+    with edited(Edit("paxos.learner", "        self.chosen: Proposal", "        self.extra = 0\n        self.chosen: Proposal")):
+        assert run(["refine", "impl", "paxos", "--seeds", "2"]) == 0
+    said = " ".join(capsys.readouterr().out.split())
+    assert "fails in a real state: Learner has the field `extra`" in said

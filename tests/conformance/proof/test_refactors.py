@@ -1,0 +1,123 @@
+"""Correct code is proved: as it stands, and after refactors that need no change to the proof."""
+
+from __future__ import annotations
+
+import pytest
+
+from conformance.code_proofs import PROVABLE, subject_of
+from conformance.paxos.proof import invariant as of_paxos
+from conformance.raft.proof import invariant as of_raft
+from conformance.raft.proof import judge, reads, writes
+from ionian import prove_impl
+from ionian.report.code_proof import CodeProofResult
+from model_check.symbolic.values.signals import Claim
+from proofs import shipped_proof
+from tests.conformance.proof.editing import Edit, edited, prove_calls
+
+ELECTIONS = [
+    Edit("raft.election", "node.voted_for in (None, m.sender)", "(node.voted_for is None or node.voted_for == m.sender)"),
+    Edit(
+        "raft.election",
+        "    node.votes[voter] = granted or node.votes.get(voter, False)\n",
+        "    if voter not in node.votes or granted:\n        node.votes[voter] = granted\n",
+    ),
+    Edit(
+        "raft.log",
+        "        return (last_term, last_index) >= (self.last_term, self.last_index)\n",
+        "        if last_term == self.last_term:\n            return last_index >= self.last_index\n        return last_term > self.last_term\n",
+    ),
+    Edit("raft.quorum", "held[self.majority - 1]", "sorted(reached[n] for n in self._ids)[-self.majority]"),
+    Edit("raft.quorum", "sum(n in nodes for n in self._ids) >=", "len([n for n in self._ids if n in nodes]) >="),
+]
+FOLLOWER = [
+    Edit(
+        "raft.log",
+        "        for position in range(overlap):\n            if self.term(first + position) != terms[position]:\n"
+        "                return first + position\n        return None\n",
+        "        indexes = range(first, first + overlap)\n        return next((i for i in indexes if self.term(i) != terms[i - first]), None)\n",
+    ),
+    Edit("raft.log", "self.last_index += len(entries.terms)", "self.last_index = entries.last_index"),
+    Edit(
+        "raft.replication",
+        "    if node.commit_index < m.leader_commit:\n        node.commit_to(m.leader_commit if m.leader_commit < match_index else match_index)\n",
+        "    node.commit_index = max(node.commit_index, min(m.leader_commit, match_index))\n",
+    ),
+]
+LEADER = [
+    Edit("raft.core", "self.handed_index += len(committed.terms)", "self.handed_index = committed.last_index"),
+    Edit("raft.replication", "            _stream(node, p)\n", "            _serve(node, p)\n"),
+    Edit("raft.replication", "def _stream(", "def _serve(node, follower):\n    _stream(node, follower)\n\n\ndef _stream("),
+    Edit("raft.progress", "            if self.next_index <= index:\n                self.next_index = index + 1\n", "            self.next_index = max(self.next_index, index + 1)\n"),
+]
+PAXOS = [
+    Edit("paxos.acceptor", "max_bal is not None and message.ballot < max_bal", "not (max_bal is None or max_bal <= message.ballot)"),
+    Edit("paxos.learner", "is_quorum(voters | {message.sender})", "is_quorum({*voters, message.sender})"),
+    Edit("paxos.proposer", "max(votes).value", "sorted(votes, key=lambda vote: vote.ballot)[-1].value"),
+]
+
+
+@pytest.mark.parametrize(
+    ("edits", "calls"),
+    [
+        pytest.param(ELECTIONS, ["RequestVote, not leading", "VoteReply, not leading", "advance, leading"], id="elections", marks=pytest.mark.slow),
+        pytest.param(FOLLOWER, ["AppendEntries, not leading"], id="follower", marks=pytest.mark.long),
+        pytest.param(LEADER, ["ready, leading", "AppendReply, leading"], id="leader", marks=pytest.mark.long),
+        pytest.param(PAXOS, [], id="paxos", marks=pytest.mark.slow),
+    ],
+)
+def test_a_refactor_is_proved(edits, calls):
+    with edited(*edits):
+        proof = prove_calls(edits[0].module.split(".")[0], *calls)
+    assert proof, CodeProofResult(proof)
+    reached = {file.rpartition("/")[2].removesuffix(".py") for file in proof.reached}
+    assert reached >= {edit.module for edit in edits}, "the proof has run the edited text"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("nodes", [1, 2, 4, 5])
+@pytest.mark.parametrize("name", PROVABLE)
+def test_the_other_sizes_are_proved(name, nodes):
+    """`.ci/run` proves three nodes."""
+    assert prove_impl(name, nodes=nodes)
+
+
+def test_a_field_needs_only_its_shape(monkeypatch):
+    """As proofs/code.md says."""
+    from conformance.paxos.proof import fields
+    from model_check.symbolic.shapes import NUMBER
+
+    counting = [
+        Edit("paxos.machine", "        self.config = config\n", "        self.config = config\n        self.steps = 0\n"),
+        Edit("paxos.machine", "        self._handle(message)\n", "        self.steps += 1\n        self._handle(message)\n"),
+    ]
+    with edited(*counting):
+        (doubt,) = prove_calls("paxos", "acceptor, Prepare").doubts
+        assert doubt.reason == "Acceptor has the field `steps`, which the invariant does not know"
+        assert "conformance/paxos/proof/fields.py" in doubt.advice
+        monkeypatch.setitem(fields.RECEIVER, "steps", NUMBER)
+        assert prove_calls("paxos", "acceptor, Prepare")
+
+
+@pytest.mark.parametrize(
+    ("name", "calls"),
+    [
+        ("paxos", ["proposer, Nack"]),
+        pytest.param("raft", ["start", "VoteReply, leading", "RequestVote, leading", "InstallSnapshot, leading", "AppendReply, not leading"], marks=pytest.mark.slow),
+    ],
+)
+def test_the_imported_facts_are_those_that_the_proof_of_the_spec_shows(name, calls):
+    proof = prove_calls(name, *calls)
+    shown = {found.name for found in shipped_proof(proof.subject.spec).ir.of_kind("invariant")}
+    assert proof
+    assert len(proof.lemmas) == {"paxos": 4, "raft": 12}[name]
+    assert set(proof.lemmas) <= shown
+
+
+def test_a_claim_names_only_rules_of_its_spec():
+    written = [v for module in (judge, reads, writes) for v in vars(module).values() if isinstance(v, Claim)]
+    claims = {
+        "raft": [*of_raft.INVARIANT.clauses.values(), *judge._WAITS.values(), *written],
+        "paxos": [c for invariant in (of_paxos.ACCEPTOR, of_paxos.PROPOSER, of_paxos.LEARNER) for c in invariant.clauses.values()],
+    }
+    for name, found in claims.items():
+        assert {claim.rule for claim in found} - {""} <= set(subject_of(name, 3).rules)

@@ -1,0 +1,122 @@
+"""Small programs for the engine: written to a file, then run on symbolic values."""
+
+from __future__ import annotations
+
+import copy
+import importlib.util
+import itertools
+import sys
+import textwrap
+from contextlib import contextmanager
+from dataclasses import dataclass
+
+from model_check.symbolic import shapes
+from model_check.symbolic.code import hooks
+from model_check.symbolic.code.live import Program
+from model_check.symbolic.paths.inputs import solve
+from model_check.symbolic.paths.path import Search
+from model_check.symbolic.proving.replays import plain_form
+from model_check.symbolic.values.choices import same
+from model_check.symbolic.values.lists import items_of
+from model_check.symbolic.values.run import now, running
+from model_check.symbolic.values.signals import PathEnd, Undecided
+from model_check.symbolic.values.tables import entries_of, members_of
+from model_check.symbolic.values.terms import all_of, not_
+
+KEYS = (1, 2, 3)
+_numbers = itertools.count()
+
+
+@contextmanager
+def imported(text, folder, name=""):
+    """A module with this text."""
+    file = folder / f"program_{next(_numbers)}.py"
+    file.write_text(textwrap.dedent(text))
+    spec = importlib.util.spec_from_file_location(name or file.stem, file)
+    module = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
+    try:
+        spec.loader.exec_module(module)
+        yield module
+    finally:
+        del sys.modules[spec.name]
+
+
+@dataclass(frozen=True)
+class Maybe:
+    """An argument that is a number or None."""
+
+    value: int | None
+
+
+def _pinned(name, value):
+    """A symbolic value that only the solver knows to be this one."""
+    if isinstance(value, Maybe):
+        found = shapes.Optional(shapes.NUMBER).any(name)
+        facts = [same(found, value.value)]
+    elif isinstance(value, list):
+        found = shapes.ListOf(shapes.NUMBER).any(name)
+        items = items_of(found)
+        facts = [items.size == len(value), *[items.read(i) == x for i, x in enumerate(value)]]
+    elif isinstance(value, set):
+        found = shapes.SetOf(KEYS).any(name)
+        facts = [present == (key in value) for key, present in members_of(found).items()]
+    elif isinstance(value, dict):
+        found = shapes.DictOf(KEYS, shapes.NUMBER).any(name)
+        entries = entries_of(found)
+        facts = [all_of(c == (k in value), x == value.get(k, 0)) for k, (c, x) in entries]
+    else:
+        found = now.run.new(name, type(value))
+        facts = [found == value]
+    now.run.assume(all_of(*facts))
+    return found
+
+
+@dataclass(frozen=True)
+class Result:
+    """What a path returns, or the class of its error."""
+
+    value: object
+    is_the_only_one: bool = True
+
+
+def in_cpython(function, arguments):
+    given = [a.value if isinstance(a, Maybe) else copy.deepcopy(a) for a in arguments]
+    try:
+        return Result(plain_form(function(*given)))
+    except Exception as error:
+        return Result(type(error))
+
+
+def on_paths(function, arguments):
+    """The results of all possible paths. None if the engine has no model for the program."""
+    results = []
+    with Program(function.__module__).rewritten():
+        for path in Search(30, "").paths():
+            with running(path):
+                try:
+                    given = [_pinned(f"argument {i}", a) for i, a in enumerate(arguments)]
+                    value = hooks.callee(function)(*given)
+                except PathEnd:
+                    continue
+                except Undecided:
+                    value = Undecided
+                except Exception as error:
+                    value = type(error)
+                if not path.is_possible():
+                    continue
+                if value is Undecided or not path.is_exact:
+                    return None
+                results.append(Result(value) if isinstance(value, type) else _result(path, value))
+    return results
+
+
+def _result(path, value):
+    solution, equalities = solve(path), []
+
+    def evaluate(term):
+        plain = solution.value(term)
+        equalities.append(term == plain)
+        return plain
+
+    form = plain_form(value, evaluate)
+    return Result(form, not path.is_possible(not_(all_of(*equalities))))

@@ -1,0 +1,322 @@
+"""The prover on a small program: what it proves, what it refutes, and what it leaves open."""
+
+from __future__ import annotations
+
+import os
+import sys
+from contextlib import contextmanager
+from functools import partial
+
+import pytest
+
+from model_check.symbolic.code import calls
+from model_check.symbolic.proving import prover
+from model_check.symbolic.proving.campaign import prove_all
+from model_check.symbolic.proving.obligations import Obligation, Settings, Subject, call
+from model_check.symbolic.shapes import CONSTANT, NUMBER, AtLeast, ListOf, Objects, Shaped
+from model_check.symbolic.values.lists import length
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.terms import number
+from spec.language import IonianError
+from tests.model_check.symbolic.programs import imported
+
+TALLY = """
+import functools, math, time
+
+STEP = 1
+SEEN = []
+calls = 0
+
+class Tally:
+    shared = 0
+
+    def __init__(self):
+        self.limits = [3]
+        self.count = 0
+        self.items = []
+        {init}
+
+    def add(self, item):
+        {add}
+        self.items.append(item)
+        self.count += STEP
+
+    def clear(self):
+        self.items, self.count = [], 0
+        {clear}
+
+{more}
+"""
+FIELDS = {"limits": CONSTANT, "count": AtLeast(0), "items": ListOf(NUMBER)}
+COUNTS = "`count` is the number of items."
+
+
+def _prepare(method, assume):
+    template = sys.modules["tally"].Tally()
+
+    def body():
+        objects = Objects()
+        tally = objects.any(template, FIELDS)
+        now.run.assume(tally.count == length(tally.items))
+        assume(tally)
+        call(getattr(tally, method), *([NUMBER.any("item")] if method == "add" else []))
+        now.run.observe(tally)
+        objects.check(Shaped(tally, FIELDS, template))
+        now.run.claim(COUNTS, tally.count == length(tally.items))
+
+    return body
+
+
+def subject(assume=lambda tally: None):
+    obligations = [Obligation(m, 1, partial(_prepare, m, assume)) for m in ("add", "clear")]
+    return Subject("tally", "tally", 1, obligations, "a spec", [], "", (), (), "add a shape", ())
+
+
+@pytest.fixture(autouse=True)
+def own_cache(tmp_path, monkeypatch):
+    monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
+
+
+@contextmanager
+def tally(folder, **parts):
+    lines = {name: parts.get(name, "pass") for name in ("init", "add", "clear")}
+    lines = {name: text.replace("\n", "\n        ") for name, text in lines.items()}
+    with imported(TALLY.format(more=parts.get("more", ""), **lines), folder, "tally") as module:
+        yield module
+
+
+@pytest.fixture
+def prove(tmp_path):
+    def prove(load=subject, settings=Settings(), **parts):
+        with tally(tmp_path, **parts):
+            return prove_all(load, settings)
+
+    return prove
+
+
+def test_a_correct_program_is_proved(prove):
+    proof = prove()
+    assert (proof.verdict, bool(proof)) == ("proved", True)
+    assert all(outcome.compared for outcome in proof.outcomes)
+
+
+@pytest.mark.parametrize(
+    "add",
+    [
+        "if self.count == 12_345: self.count += 1",
+        "if len(self.items) > 5000 and self.items[4999] == item + 7: self.items.pop()",
+        "if any(x == 9 for x in self.items[2:]): del self.items[0]",
+        "for x in self.items:\n    if x > item: return self.items.append(x)",
+        "self.items[0]",
+        "assert item != 2**40",
+        "while self.count > 3:\n    self.count -= 1\n    break",
+    ],
+)
+def test_a_rare_mistake_is_refuted(prove, add):
+    proof = prove(add=add)
+    assert (proof.verdict, bool(proof), proof.refuted.name) == ("refuted", False, "add")
+
+
+WRONG_LATER = "if {}: self.count += 1"
+"""No single call from a new process shows these mistakes."""
+LEFT_OPEN = {
+    "a global number": ("global calls\ncalls += 1", "`global calls` has no model"),
+    "a global list": ("SEEN.append(item)", "`list.append` has no model"),
+    "an item of a constant": ("self.limits[0] = item", "a list changes, but counts as a constant"),
+    "a constant that grows": ("self.limits += [item]", "a list changes, but counts as a constant"),
+    "a constant field": ("self.limits = [item]", "Tally.limits changes, but counts as a constant"),
+    "a field of the class": ("Tally.shared += 1", "Tally.shared changes, but counts as a constant"),
+    "a field that appears": ("self.last = item", "Tally.last changes, but counts as a constant"),
+    "setattr": ("setattr(self, 'last', item)", "Tally.last changes, but counts as a constant"),
+    "the object's dict": ("self.__dict__['last'] = item", "`.__dict__` has no model"),
+    "vars": ("vars(self).update(last=item)", "`vars` has no model"),
+    "a clock": (WRONG_LATER.format("time.time() < 0"), "`time` has no model"),
+    "a library": (WRONG_LATER.format("math.isqrt(self.count) == 99"), "`isqrt` has no model"),
+    "an address": (WRONG_LATER.format("id(item) == 5"), "`id` has no model"),
+    "a float": (WRONG_LATER.format("item > 1.5"), "arithmetic with a float has no model"),
+    "a division": (WRONG_LATER.format("item / 2 == 9"), "`truediv` of a symbolic int"),
+    "bits": (WRONG_LATER.format("item & 64"), "`and` of a symbolic int has no model"),
+    "a number's text": (WRONG_LATER.format("str(item) == '77'"), "`eq` of a symbolic str"),
+    "a formatted number": (WRONG_LATER.format("len(f'{item}') == 9"), "of a symbolic str"),
+    "identity of numbers": (WRONG_LATER.format("item is self.count"), "`is` between numbers"),
+    "a set of any size": (WRONG_LATER.format("len(set(self.items)) == 9"), "a set of any size"),
+    "a caught TypeError": ("try: len(None)\nexcept TypeError: pass", "catches a TypeError"),
+    "a caught signal": ("try: item / 2\nexcept BaseException: pass", "`truediv` of a symbolic"),
+    "finally": ("try: item / 2\nfinally: return", "`finally` has no model"),
+    "with": ("with open('x'): pass", "`with open('x')` has no model"),
+    "an import": ("import os", "`import os` has no model"),
+    "a loop with an effect": ("for x in self.items: self.count += x", "a loop without a bound"),
+    "recursion": ("self.add(item)", "recurses without a bound"),
+    "another type": ("self.count = True", "Tally.count may hold a value outside its shape"),
+}
+
+
+@pytest.mark.parametrize(("add", "reason"), LEFT_OPEN.values(), ids=LEFT_OPEN)
+def test_python_without_a_model_is_inconclusive(prove, add, reason):
+    proof = prove(add=add + "\nreturn" * ("= True" in add))
+    assert (proof.verdict, bool(proof)) == ("inconclusive", False)
+    doubt = next(iter(proof.doubts))
+    assert reason in doubt.reason
+    assert doubt.advice
+    assert "program_" in doubt.place
+
+
+@pytest.mark.parametrize(
+    ("more", "add"),
+    [
+        ("def note(item, seen=[]):\n    seen.append(item)", "note(item)"),
+        ("def _make():\n    n = 0\n    def tick():\n        nonlocal n\n        n += 1\n"
+         "    return tick\ntick = _make()", "tick()"),
+        ("ids = iter(range(5))", "next(ids)"),
+        ("@functools.cache\ndef slow(n):\n    return n", "slow(1)"),
+        ("class Other:\n    n = 0\nother = Other()", "other.n += 1"),
+        ("def helper():\n    pass", "helper.calls = 1"),
+    ],
+)  # fmt: skip
+def test_a_hidden_state_is_inconclusive(prove, more, add):
+    assert prove(more=more, add=add).verdict == "inconclusive"
+
+
+def test_python_without_a_model_counts_only_where_a_path_reaches_it(prove):
+    proof = prove(add="if self.count < 0:\n    import os")
+    assert proof
+    (lines,) = proof.unreached.values()
+    assert TALLY.splitlines().index("        {add}") + 2 in lines
+    assert TALLY.splitlines().index("        {add}") + 1 not in lines
+
+
+def test_an_unknown_field_is_inconclusive_at_its_line(prove):
+    (doubt,) = prove(init="self.total = 0").doubts
+    assert doubt.reason == "Tally has the field `total`, which the invariant does not know"
+    assert doubt.place.endswith(f":{TALLY.splitlines().index('        {init}') + 1}")
+    assert doubt.advice == "add a shape"
+
+
+def test_assumptions_that_contradict_each_other_prove_nothing(prove):
+    proof = prove(partial(subject, lambda tally: now.run.assume(tally.count < 0)))
+    assert proof.verdict == "inconclusive"
+    assert "no state was found that satisfies the assumptions" in next(iter(proof.doubts)).reason
+
+
+def test_an_assumption_hides_no_earlier_claim(prove):
+    def claim_then_assume(tally):
+        now.run.claim("It is small.", tally.count < 5)
+        now.run.assume(tally.count < 5)
+
+    assert prove(partial(subject, claim_then_assume)).verdict == "refuted"
+
+
+def test_an_open_query_is_inconclusive(prove):
+    def cubes(tally):
+        x, y, z = (number(name, 1) for name in "xyz")
+        now.run.claim("No cube is a sum of two.", x * x * x + y * y * y != z * z * z)
+
+    proof = prove(partial(subject, cubes), Settings(timeout=0.05))
+    assert proof.verdict == "inconclusive"
+    assert {doubt.advice for doubt in proof.doubts} == {"raise --timeout"}
+
+
+def test_too_many_paths_are_inconclusive(prove, monkeypatch):
+    monkeypatch.setattr(prover, "MOST_PATHS", 2)
+    proof = prove(add="if item > 1: return\nif item > 0: return")
+    assert [doubt.reason for doubt in proof.doubts] == ["a call has more than 2 paths"]
+
+
+def test_a_model_that_differs_from_cpython_is_noticed(prove, monkeypatch):
+    assert prove(add="item = abs(item)")
+    monkeypatch.setitem(calls.__dict__, "abs", lambda value: value + 100)
+    (doubt,) = prove(settings=Settings(fresh=True), add="item = abs(item)").doubts
+    assert doubt.reason.startswith("a model differs from CPython: result[0].items[")
+
+
+def test_the_functions_get_their_own_bodies_back(tmp_path):
+    with tally(tmp_path, add="import os") as module:
+        code = module.Tally.add.__code__
+        prove_all(subject, Settings())
+        assert module.Tally.add.__code__ is code
+
+
+def test_a_file_that_differs_from_the_running_code_is_inconclusive(tmp_path):
+    with tally(tmp_path, add="self.count += 1") as module, open(module.__file__, "w") as file:
+        file.write(TALLY.format(init="pass", add="pass", clear="pass", more=""))
+        file.flush()
+        (doubt,) = prove_all(subject, Settings()).doubts
+    assert "is not the text of the running `add`" in doubt.reason
+
+
+# --- The cache
+
+
+def _reused(proof):
+    return [outcome.name for outcome in proof.outcomes if outcome.is_reused]
+
+
+def test_a_second_proof_repeats_only_what_a_change_reaches(prove):
+    first = prove()
+    second = prove(add="# a comment\npass")
+    assert (_reused(first), _reused(second)) == ([], ["add", "clear"])
+    assert [o.reached for o in second.outcomes] == [o.reached for o in first.outcomes]
+    assert _reused(prove(clear="self.count = 0")) == ["add"]
+    assert _reused(prove()) == ["add", "clear"]
+    assert _reused(prove(settings=Settings(fresh=True))) == []
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ({}, {"add": "self.count += 1"}),
+        ({}, {"more": "STEP = 2"}),
+        ({"add": "len(self.items)"}, {"add": "len(self.items)", "more": "len = None"}),
+        (
+            {"add": "self.count += more()", "more": "def more(n=0):\n    return n"},
+            {"add": "self.count += more()", "more": "def more(n=1):\n    return n"},
+        ),
+        (
+            {"add": "self.count += more()", "more": "more = lambda: 0"},
+            {"add": "self.count += more()", "more": "more = lambda: 1"},
+        ),
+        (
+            {"add": "self.count += self.limits[0] - 3"},
+            {"add": "self.count += self.limits[0] - 3", "init": "self.limits = [4]"},
+        ),
+        (
+            {"add": "self.count += self.more", "more": "Tally.more = property(lambda _: 0)"},
+            {"add": "self.count += self.more", "more": "Tally.more = property(lambda _: 1)"},
+        ),
+    ],
+)
+def test_no_earlier_proof_covers_a_change(prove, before, after):
+    assert prove(**before)
+    assert not prove(**after)
+    assert not prove(**after)
+
+
+def test_a_damaged_or_unwritable_cache_is_left_out(prove, tmp_path, monkeypatch):
+    prove()
+    for file in (tmp_path / "cache").rglob("*.json"):
+        file.write_text(file.read_text()[:40])
+    again = prove()
+    assert (again.verdict, _reused(again)) == ("proved", [])
+    monkeypatch.setenv("IONIAN_CACHE_DIR", os.path.join(__file__, "not a folder"))
+    assert prove()
+
+
+def test_an_interrupted_proof_is_inconclusive_and_goes_on_later(tmp_path):
+    def interrupt(proof):
+        if proof.outcomes:
+            raise KeyboardInterrupt
+
+    with tally(tmp_path):
+        proof = prove_all(subject, Settings(), interrupt)
+        assert proof.verdict == "inconclusive"
+        assert proof.objection == "interrupted; 1 of 2 obligations are open"
+        assert _reused(prove_all(subject, Settings())) == ["add"]
+
+
+def test_workers_refuse_other_code_than_their_parents(monkeypatch):
+    from conformance.code_proofs import prove_code
+    from impl.paxos import proposer
+
+    monkeypatch.setattr(proposer, "_MOST_DOUBLINGS", 5)
+    with pytest.raises(IonianError, match="impl.paxos or its proof has changed meanwhile"):
+        prove_code("paxos", 1, Settings(jobs=1))
