@@ -25,7 +25,7 @@ ELSEWHERE = {
     "ionian latency --topology my-regions.toml --nodes 5 --json figures.json --plot figures.svg",
     "ionian trace merge a.ndjson b.ndjson c.ndjson | ionian trace validate -",
 }
-NAMES_ONLY = {"ionian refine impl", "ionian trace validate"}
+NAMES_ONLY = {"ionian prove impl", "ionian refine impl", "ionian trace validate"}
 PLACEHOLDER = re.compile(r"\b(?!DIR)[A-Z]{3,}\b|[{*]")
 
 FEWER_RUNS = {"--seeds 1000": "--seeds 2", "--runs 100": "--runs 3"}

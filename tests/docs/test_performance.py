@@ -10,6 +10,7 @@ from tests.docs.pages import section
 TEMPLATES = [
     "__main__:_PAGE",
     "against_release:_PAGE",
+    "code_proofs:_PAGE",
     "guidance:PAGE",
     "implementation:_PAGE",
     "proofs:_PAGE",

@@ -61,6 +61,8 @@ COMMANDS = {
     "ionian prove raft": Command(long=True),
     "ionian prove deployed-raft": Command(long=True),
     "ionian prove any-raft": Command(long=True),
+    "ionian prove impl raft": Command(long=True),
+    "ionian prove impl paxos": Command(long=True),
     "ionian prove multi-paxos": Command(long=True),
     "ionian refine impl raft": Command(long=True, quick=" --seeds 2", distinct="covered: impl/raft against spec/deployed_raft.py, "),
 }
@@ -77,7 +79,7 @@ def ionian(tmp_path: Path):
         program = [sys.executable, "-m", "ionian", *shlex.split(command)[1:]]
         done = subprocess.run(program, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
         # On a slow machine a run says every 30 seconds how far it is.
-        assert [line for line in done.stderr.splitlines() if not re.search(r"( so far|/s|busiest action \w+| of disk| in all, .*)$", line)] == []
+        assert [line for line in done.stderr.splitlines() if not re.search(r"( so far| done|/s|busiest action \w+| of disk| in all, .*)$", line)] == []
         return done.returncode, done.stdout
 
     return run

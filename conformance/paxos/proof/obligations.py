@@ -289,14 +289,15 @@ def subject(count: int) -> Subject:
         ],
         spec="paxos",
         rules=paxos().rules,
-        covers="any ballot and value; each node has all three roles",
+        covers="safety for any ballot and value; each node has all three roles",
         assumptions=(
             "the caller keeps duties 1 to 3, and writes a state all or nothing",
-            "a message's numbers are below 2^63",
+            "the ids are 1 to N",
+            "a message reaches only its receiver, and its numbers are below 2^63",
             "no value begins with the bytes ff ff",
             "no result depends on the order of a set or dict",
         ),
-        leaves_out=("quorums other than majorities", "progress", "timers"),
+        leaves_out=("quorums other than majorities", "progress and timers"),
         advice=fields.ADVICE,
         sources=("conformance", "proofs", "spec"),
     )

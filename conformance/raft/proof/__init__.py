@@ -7,5 +7,5 @@ invariant, makes one call, takes the spec's steps for it, and claims the invaria
 - `world.py`: a node, its storage and its part of the spec. `arbitrary.py` makes any such world.
 - `obligations.py`: the calls. `arrivals.py`: their messages. `writes.py`: Readys and crashes.
 - `judge.py` finds the spec's steps for a call; `reads.py` those for reads. `rounds.py`: loops.
-- `monitor.py` evaluates the invariant in the random runs of `ionian refine impl raft`.
+- `monitor.py` evaluates the invariant in real states, for `ionian refine impl raft`.
 """

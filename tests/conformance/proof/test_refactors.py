@@ -47,7 +47,7 @@ LEADER = [
     Edit("raft.core", "self.handed_index += len(committed.terms)", "self.handed_index = committed.last_index"),
     Edit("raft.replication", "            _stream(node, p)\n", "            _serve(node, p)\n"),
     Edit("raft.replication", "def _stream(", "def _serve(node, follower):\n    _stream(node, follower)\n\n\ndef _stream("),
-    Edit("raft.progress", "            if self.next_index <= index:\n                self.next_index = index + 1\n", "            self.next_index = max(self.next_index, index + 1)\n"),
+    Edit("raft.progress", "if self.next_index <= index:\n                self.next_index = index + 1", "self.next_index = max(self.next_index, index + 1)"),
 ]
 PAXOS = [
     Edit("paxos.acceptor", "max_bal is not None and message.ballot < max_bal", "not (max_bal is None or max_bal <= message.ballot)"),
@@ -102,7 +102,7 @@ def test_a_field_needs_only_its_shape(monkeypatch):
     ("name", "calls"),
     [
         ("paxos", ["proposer, Nack"]),
-        pytest.param("raft", ["start", "VoteReply, leading", "RequestVote, leading", "InstallSnapshot, leading", "AppendReply, not leading"], marks=pytest.mark.slow),
+        pytest.param("raft", [f"{m}, not leading" for m in ("RequestVote", "VoteReply", "InstallSnapshot", "AppendReply")], marks=pytest.mark.slow),
     ],
 )
 def test_the_imported_facts_are_those_that_the_proof_of_the_spec_shows(name, calls):

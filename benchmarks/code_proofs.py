@@ -1,0 +1,147 @@
+"""`python -m benchmarks.code_proofs [CHECKOUT]`: the proofs of the code, beside the random runs.
+
+CHECKOUT is a folder with 195e72b9, as `git worktree add` makes one. The proofs are compared with
+its `ionian refine impl raft`; without it, with that of this checkout. `benchmarks.in_turns`
+compares the speed of the core.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+import psutil
+
+from benchmarks.page import (
+    PERFORMANCE,
+    ROOT,
+    BenchmarkError,
+    Figures,
+    Row,
+    print_targets,
+    publish,
+    table,
+    target,
+)
+
+_PAGE = """\
+## Proofs of the code
+
+`python -m benchmarks.code_proofs`. {machine}
+
+Times run from start to exit, on all cores. Memory is that of all processes together.
+A row with a function repeats the first proof after a change to that function.
+
+{rows}
+"""
+_CHANGED = {
+    "handle_request_vote": "election.py",
+    "advance": "core.py",
+    "handle_append_entries": "replication.py",
+}
+"""Functions that few, some and many paths reach, with their files."""
+
+
+@dataclass(frozen=True)
+class Run:
+    """The figures of one command."""
+
+    seconds: float
+    processor_seconds: float
+    memory: int
+
+
+def _run(words: str, code: Path, cache: Path, checkout: Path = ROOT) -> Run:
+    """A command on the package `impl` in the folder `code`. It must end with status 0."""
+    environment = {"PYTHONPATH": f"{code}{os.pathsep}{checkout}", "IONIAN_CACHE_DIR": str(cache)}
+    command = [sys.executable, "-m", "ionian", *words.split(), "--json", str(cache / "result.json")]
+    before, began, memory = os.times(), time.perf_counter(), 0
+    quiet = subprocess.DEVNULL
+    child = psutil.Popen(command, cwd=code, env=os.environ | environment, stdout=quiet)
+    while child.poll() is None:
+        with suppress(psutil.Error):  # a worker may end meanwhile
+            memory = max(memory, sum(p.memory_info().rss for p in [child, *child.children()]))
+        time.sleep(0.1)
+    if child.returncode:
+        raise BenchmarkError(f"ionian {words} ended with status {child.returncode}")
+    used = os.times().children_user - before.children_user
+    return Run(time.perf_counter() - began, used, memory)
+
+
+def _after_a_change(function: str, cache: Path, nodes: str) -> Run:
+    """The change is an assignment that nothing reads."""
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copytree(ROOT / "impl", Path(folder, "impl"))
+        file = Path(folder, "impl", "raft", _CHANGED[function])
+        lines = file.read_text(encoding="utf-8").splitlines()
+        head = next(i for i, line in enumerate(lines) if f"def {function}(" in line)
+        end = next(i for i in range(head + 1, len(lines)) if lines[i].endswith('"""'))
+        lines.insert(end + 1, lines[head].partition("def")[0] + "    unused = 0")
+        file.write_text("\n".join(lines), encoding="utf-8")
+        run = _run(f"prove impl raft{nodes}", Path(folder), cache)
+    result = json.loads((cache / "result.json").read_text(encoding="utf-8"))
+    if all(obligation["reused"] for obligation in result["obligations"]):
+        raise BenchmarkError(f"the change to {function} has reached no obligation")
+    return run
+
+
+def _ratio(aim: str, most: float, ours: Run, other: Run) -> list[Row]:
+    ratio = ours.seconds / other.seconds
+    figure = f"{ratio:.2f}; in processor time {ours.processor_seconds / other.processor_seconds:.2f}"
+    return target(f"{aim}: at most {most:g}", [("", figure, ratio <= most)])
+
+
+def measure(checkout: Path, quick: bool) -> tuple[str, bool]:
+    """The section of the page, and whether something failed."""
+    nodes = " --nodes 1" if quick else ""
+    with tempfile.TemporaryDirectory() as name:
+        cache = Path(name)
+        refine = _run("refine impl raft" + " --seed 3" * quick, checkout, cache, checkout)
+        raft = _run(f"prove impl raft{nodes}", ROOT, cache)
+        again = {function: _after_a_change(function, cache, nodes) for function in _CHANGED}
+        three = _run(f"prove impl paxos{nodes}", ROOT, cache)
+        five = three if quick else _run("prove impl paxos --nodes 5", ROOT, cache)
+    targets = _ratio("Raft, beside the random runs", 1, raft, refine)
+    targets += target("Raft: under 1 GB", [("", f"{raft.memory / 1e6:.0f} MB", raft.memory < 1e9)])
+    for function, run in again.items():
+        targets += _ratio(f"after a change to {function}, beside the whole proof", 1 / 4, run, raft)
+    targets += _ratio("Paxos with 3 nodes, beside the random runs", 1 / 10, three, refine)
+    targets += _ratio("Paxos with 5 nodes, beside the random runs", 3, five, refine)
+    print_targets(targets)
+    runs = {
+        "`ionian prove impl raft`": raft,
+        **{f"`{function}`": run for function, run in again.items()},
+        "`ionian prove impl paxos`": three,
+        "`ionian prove impl paxos --nodes 5`": five,
+        "for comparison, the random runs of Raft": refine,
+    }
+    rows = [
+        (work, f"{run.seconds:.0f}", f"{run.processor_seconds:.0f}", f"{run.memory / 1e6:.0f} MB")
+        for work, run in runs.items()
+    ]
+    return Figures().page(_PAGE, {}, rows=table(["work", "s", "processor s", "memory"], rows)), False
+
+
+def main(arguments: Sequence[str] | None = None) -> int:
+    """Read the command line. `--quick` and `--write` are as for the other benchmarks."""
+    parser = argparse.ArgumentParser(description=__doc__, epilog="Also: --quick, or --write.")
+    parser.add_argument("checkout", type=Path, nargs="?", default=ROOT, metavar="CHECKOUT")
+    asked, others = parser.parse_known_args(arguments)
+    checkout = asked.checkout.resolve()
+    if not (checkout / "ionian" / "__main__.py").is_file():
+        parser.error(f"{checkout} is not a checkout of Ionian; try `git worktree add DIR 195e72b9`")
+    return publish(PERFORMANCE, lambda quick: measure(checkout, quick), others)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
