@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
+from typing import Any, NamedTuple
 
 from model_check.symbolic.values.choices import joined, resolve
 from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import PathEnd, Undecided
-from model_check.symbolic.values.terms import KINDS, Bool, Opaque, flag, ite
+from model_check.symbolic.values.signals import PathEnd, Undecided, Unmergeable
+from model_check.symbolic.values.terms import KINDS, Bool, Int, Opaque, flag, ite
 
 
 def merged(expression: Callable[[], Any]) -> Any:
@@ -23,24 +23,54 @@ def merged(expression: Callable[[], Any]) -> Any:
     return expression() if type(value) is Opaque else value
 
 
-def assign_if(
-    condition: object, owner: Callable[[], Any], name: str, new: Callable[[], Any]
-) -> bool:
-    """Do `if condition: owner.name = new` without a fork. Returns whether that was possible."""
+class _Field(NamedTuple):
+    thing: object
+    name: str
+    value: Any
+
+
+def do_if(condition: object, action: Callable[[], object]) -> bool:
+    """Do `if condition: action()` without a fork. Returns whether that was possible.
+
+    It is possible if the action only gives new numbers or flags to fields that hold such.
+    """
     if type(condition) is not Bool:
         return False
-    found = now.path.outcomes(lambda: (owner(), new()))
-    if found is None or found.raises is not False or len(found.cases) != 1:
+    outer_fence = now.path.writes.fence
+    found = now.path.outcomes(lambda: _tried(action, outer_fence) if condition else [])
+    if found is None or found.raises is not False:
         return False
-    thing, value = found.cases[0][1]
-    is_plain_field = not isinstance(getattr(type(thing), name, None), property)
-    if not is_plain_field or not now.path.writes.is_free(thing, name):
-        return False
-    old = getattr(thing, name, None)
-    if KINDS.get(type(old)) is not KINDS.get(type(value), Opaque) or type(value) is bytes:
-        return False
-    setattr(thing, name, ite(condition, value, old))
+    for when, fields in found.cases:  # they exclude each other, so their order does not matter
+        for thing, name, value in fields:
+            object.__setattr__(thing, name, ite(when, value, getattr(thing, name)))
     return True
+
+
+def _tried(action: Callable[[], object], outer_fence: int) -> list[_Field]:
+    """The fields that an action sets, with their last values. Afterwards, they have their first."""
+    writes = now.path.writes
+    first: dict[tuple[int, str], _Field] = {}
+
+    def note(thing: object, name: str) -> None:
+        if not name or writes.birth_of(thing) < outer_fence:  # a loop or a check must see that
+            raise Unmergeable
+        if (id(thing), name) not in first:
+            old = getattr(thing, name, None)
+            if KINDS.get(type(old)) not in (Int, Bool):
+                raise Unmergeable
+            first[id(thing), name] = _Field(thing, name, old)
+
+    writes.past_fence = note
+    try:
+        action()
+        last = [old._replace(value=getattr(old.thing, old.name)) for old in first.values()]
+    finally:
+        for thing, name, value in first.values():
+            object.__setattr__(thing, name, value)
+    for old, new in zip(first.values(), last, strict=True):
+        if KINDS.get(type(new.value)) is not KINDS[type(old.value)]:
+            raise Unmergeable
+    return last
 
 
 def apart(check: Callable[..., object]) -> Callable[..., None]:
