@@ -62,7 +62,9 @@ def _world_of(hosts: Mapping[int, RaftHost], me: int, node: Raft, disk: MemorySt
     stable = mine.ready_log if log.snapshot is None else _up_to(log.snapshot)
     mine.log = stable.then(log.offset, w.tail.last, w.tail)
     if w.awaits_no_snapshot:
-        mine.unchanged = log.offset - 1 if host.writing is None else log.unchanged
+        mine.unchanged = log.offset - 1
+        if host.writing is not None:
+            mine.unchanged = w.noted_unchanged
     if host.writing is None:
         mine.written = mine.ready_log.last
     elif log.snapshot is None:

@@ -166,11 +166,22 @@ IN_PAXOS = [
 ]
 
 
+@pytest.mark.slow
+def test_the_code_without_the_field_that_mends_the_defects_is_refuted():
+    edits = [
+        Edit("raft.log", "        self.unchanged = self.last_index\n", ""),
+        Edit("raft.core", _CUT, "if False:"),
+    ]
+    with edited(*edits):
+        proof = prove_calls("raft", "advance, not leading")
+    assert proof.refuted.counterexample.claim.rule == "a write leaves unchanged entries alone"
+
+
 def _case(mistake):
     return pytest.param(mistake, id=mistake.name, marks=getattr(pytest.mark, mistake.mark))
 
 
-@pytest.mark.parametrize("mistake", map(_case, [*DEFECTS, *IN_RAFT, *IN_PAXOS]))
+@pytest.mark.parametrize("mistake", [_case(mistake) for mistake in (*DEFECTS, *IN_RAFT, *IN_PAXOS)])
 def test_a_mistake_is_refuted(mistake):
     with edited(mistake.edit):
         proof = prove_calls(mistake.edit.module.split(".")[0], mistake.call, nodes=mistake.nodes)

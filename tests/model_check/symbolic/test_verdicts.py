@@ -192,6 +192,15 @@ def test_an_unknown_field_is_inconclusive_at_its_line(prove):
     assert doubt.advice == "add a shape"
 
 
+def test_a_field_that_is_gone_matters_only_if_the_proof_reads_it(prove, monkeypatch):
+    monkeypatch.setitem(FIELDS, "hits", NUMBER)
+    assert prove()
+    (doubt,) = prove(init="self.visits = 0").doubts
+    assert doubt.reason.endswith("if it was `hits`, rename it in all files of the proof")
+    (doubt,) = prove(partial(subject, lambda tally: tally.hits), Settings(fresh=True)).doubts
+    assert "has no attribute 'hits'" in doubt.reason
+
+
 def test_assumptions_that_contradict_each_other_prove_nothing(prove):
     proof = prove(partial(subject, lambda tally: now.run.assume(tally.count < 0)))
     assert proof.verdict == "inconclusive"
