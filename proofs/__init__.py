@@ -1,7 +1,8 @@
 """Why Voting, Paxos, Multi-Paxos and Raft are safe for clusters of any size: lemmas, each with its reason in words, each checked by Z3.
 
 A proof extends a spec with lemmas. The initial states satisfy every lemma, and every step preserves them. The safety properties
-follow. `README.md` explains the lemmas of Raft; `trusted-base.md` says what one has to believe, and `code.md` how the code is proved. How the solver is used stands
+follow. `README.md` explains the lemmas of Raft; `trusted-base.md` says what one has to believe.
+`code.md` says how the code is proved. How the solver is used stands
 in `model_check/prove`.
 
 Raft's proof adds history variables (`raft_history.py`): all votes, the log of each term's leader, acknowledgements,

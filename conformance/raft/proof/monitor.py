@@ -36,7 +36,7 @@ def evaluate(hosts: Mapping[int, RaftHost], history: Sequence[events.Event], me:
         _watch_a_read(w)
         shapes = fields.fields_for(me, tuple(hosts))
         tables = [(node, shapes.node), (node.log, fields.LOG), (w.storage, shapes.storage)]
-        tables += [(p, fields.PROGRESS) for p in node.followers]  # type: ignore[misc]  # any object
+        tables += [(p, fields.PROGRESS) for p in node.followers]
         Objects().check(*[Shaped(thing, table, thing) for thing, table in tables])
         INVARIANT.claim(w)
 
@@ -87,16 +87,20 @@ def _after_write(disk: MemoryStorage, ready: Ready | None) -> MemoryStorage:
 
 
 def _applied(before: int, ready: Ready | None) -> int:
-    if ready is not None and ready.committed is not None:
+    if ready is None:
+        return before
+    if ready.committed is not None:
         return ready.committed.last_index
-    return max(before, _last_index(ready and ready.snapshot))
+    return max(before, _last_index(ready.snapshot))
 
 
 def _snapshots(hosts: Mapping[int, RaftHost], storage: MemoryStorage) -> list[Snapshot]:
     """All in the cluster. Those of the same index must have the same state."""
     found = [storage.snapshot()]
     for host in hosts.values():
-        found += [host.disk.storage.snapshot(), host.node and host.node.log.snapshot]
+        found.append(host.disk.storage.snapshot())
+        if host.node is not None:
+            found.append(host.node.log.snapshot)
     return [snapshot for snapshot in found if snapshot is not None]
 
 
