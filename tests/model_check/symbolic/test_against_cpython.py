@@ -39,7 +39,7 @@ FORMS = {
         "(L + L)", "L[I:I]", "L[I:]", "L[:I]", "L[:]", "L[:o]", "([I] * I)", "[x + I for x in L]",
         "list(reversed(L))", "list(range(I, I))", "list(range(I, I, -2))", "list(L)", "sorted(S)",
         "(L if B else L)", "(L or L)", "[i + x for i, x in enumerate(L, I)]", "[I, I, I]",
-        "list(map(abs, L))", "[I, *(n + I for n in S)]", "[*S, *d]", "sorted([I, I], reverse=True)",
+        "list(map(abs, L))", "sorted([I, *(n + 1 for n in S)])", "sorted([*S, *d])", "sorted([I, I], reverse=True)",
     ],
     "S": [
         "(S | S)", "(S & S)", "(S - S)", "{n for n in S if n > I}", "(d.keys() - S)", "set(d)",
