@@ -13,7 +13,7 @@ from conformance.judging.safety import MONITORED, NodeFacts, Safety
 from conformance.judging.search import Candidates
 from conformance.judging.violation import Difference, RefinementViolation, sent_before_written
 from conformance.raft.comparison import Comparison
-from conformance.raft.crashes import explain_crash
+from conformance.raft.crashes import events_before_own_entries, explain_crash
 from conformance.raft.mapping import NodeState, View, snapshot_index, view_of
 from conformance.raft.reasons import Append, explain_differences
 from conformance.raft.rules.watch import Rules, Watch
@@ -209,15 +209,16 @@ class Checker(RefinementChecker):
         batch, t.pending, t.writing, t.handed_out = t.writing, [], [], None
         mark = self._begin()
         s.unwritten = None
-        torn = [e for e in batch if e.changed]
-        explain_crash(self.search, s, torn)
+        finished = events_before_own_entries(self.search, s, batch)
+        self._explain(t, batch[:finished])
+        explain_crash(self.search, s, batch[finished:])
         storage = s.host.disk.storage
         hard_state, last = storage.hard_state(), storage.last_index()
         covered = int(snapshot_index(s))
         s.view = View(hard_state.current_term, hard_state.voted_for, Role.FOLLOWER, covered, last, storage.term(last))
         s.commit_index = s.applied = covered
         self.comparison.note(s, 1)
-        self._compare(t, mark, event, [], torn)
+        self._compare(t, mark, event, [], [e for e in batch if e.changed])
 
     def _restart(self, t: TrackedNode, event: events.Restart) -> None:
         """The node starts from its disk."""

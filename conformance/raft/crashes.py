@@ -5,12 +5,22 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from conformance.raft.mapping import NodeState, last_index, log, node
+from conformance.raft.mapping import NodeState, last_index, log, node, snapshot_index
 from conformance.raft.steps import NodeEvent, RaftSearch
 from impl.raft import Entries, messages
 from model_check.traces.ionian.given_disks import common_length
 from spec.raft import AppendEntries, Role
 from spec.replicated_log import Entry, Index, Term
+
+
+def events_before_own_entries(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]) -> int:
+    """How many events of an interrupted Ready came before the last own entry that is on disk.
+
+    A write keeps its order, so these events count as if their write had finished. That includes
+    those that changed no variable: a vote or an acknowledgement may have allowed the entry.
+    """
+    stored = (number for number, e in enumerate(writing) if _stored_part(search, s, e) is not None)
+    return max(stored, default=0)
 
 
 def explain_crash(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]) -> None:
@@ -19,10 +29,15 @@ def explain_crash(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]
     Args:
         search: takes the steps.
         s: the node; its view is still the one before the crash.
-        writing: the events of the Ready whose write was interrupted, in order; empty if no write was interrupted.
+        writing: the events of the interrupted Ready, without `events_before_own_entries`.
     """
     run, n = search.run, s.node
-    _store_what_survived(search, s, writing)
+    if writing and (own := _stored_part(search, s, writing[0])) is not None:
+        search.explain(s, replace(writing[0], appended=own))
+    _store_what_was_received(search, s, [e for e in writing if e.changed])
+    # Only a leader can lose entries, so this must come before the later term that deposes it.
+    if last_index(s) < len(run.peek("log", n)):
+        search.take("lose_unwritten", n, Index(last_index(s)))
     hard_state = s.host.disk.storage.hard_state()
     vote = node(hard_state.voted_for)
     if (run.peek("current_term", n), run.peek("voted_for", n)) != (hard_state.current_term, vote):
@@ -30,26 +45,39 @@ def explain_crash(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]
             search.take("adopt_term", n, Term(hard_state.current_term))
         else:
             search.take("vote_in_silence", n, Term(hard_state.current_term), vote)
-    if last_index(s) < len(run.peek("log", n)):
-        search.take("lose_unwritten", n, Index(last_index(s)))
     if run.peek("role", n) is not Role.FOLLOWER or run.peek("commit_index", n) > 0:
         search.take("restart", n)
     if run.peek("commit_index", n) < run.peek("snapshot_index", n):
         search.take("recall_snapshot", n)
 
 
-def _store_what_survived(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]) -> None:
-    """Store the entries and snapshots that survived."""
+def _stored_part(search: RaftSearch, s: NodeState, e: NodeEvent) -> Entries | None:
+    """Those entries that a leader appended in an event and that are on its disk; None if none is."""
+    if e.appended is None:
+        return None
+    first = e.appended.first_index
+    stored = log(s, search.translation, first)
+    count = common_length(search.translation.entries(e.appended), stored)
+    return Entries(first, e.appended.terms[:count], e.appended.commands[:count]) if count else None
+
+
+def _store_what_was_received(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]) -> None:
+    """Store the entries and snapshots of other leaders that survived."""
     run, n = search.run, s.node
     mark, refused = run.mark(), len(search.refusals)
     found = log(s, search.translation)
-    if not writing or list(found) == run.peek("log", n):
+
+    def is_stored() -> bool:
+        has_snapshot = snapshot_index(s) == run.peek("snapshot_index", n)
+        return has_snapshot and list(found) == run.peek("log", n)
+
+    if is_stored():
         return
     # One AppendEntries may overwrite the entries of another. So try which of them left their entries: all as far as they agree, or the last ones.
     for whole in range(len(writing)):
         for number, e in enumerate(writing):
             _store(search, s, e, found, whole=number < whole)
-        if list(found) == run.peek("log", n):
+        if is_stored():
             return
         run.back(mark)
         del search.refusals[refused:]
@@ -58,14 +86,6 @@ def _store_what_survived(search: RaftSearch, s: NodeState, writing: Sequence[Nod
 def _store(search: RaftSearch, s: NodeState, e: NodeEvent, found: tuple[Entry, ...], whole: bool) -> None:
     """Store the part of one event that is on disk."""
     run, n = search.run, s.node
-    if e.view.role is Role.LEADER:
-        # No message depends on it yet, so the whole event may have happened: a won election, or new entries of a leader.
-        survived = max(0, len(found) - len(run.peek("log", n)))
-        appended = e.appended
-        if appended is not None and survived < len(appended.terms):
-            appended = Entries(appended.first_index, appended.terms[:survived], appended.commands[:survived])
-        search.explain(s, replace(e, appended=appended))
-        return
     m = e.message
     translated = search.translation.translate(m) if isinstance(m, (messages.AppendEntries, messages.InstallSnapshot)) else None
     if translated is None:
