@@ -12,6 +12,7 @@ from conformance.explaining.reason import reason_of
 from conformance.explaining.shorten import shorten
 from conformance.judging.safety import MONITORED, NOT_SEEN
 from conformance.judging.violation import RefinementViolation
+from conformance.making.limits import fixed_numbers
 from conformance.making.outcome import Failure
 from conformance.making.runs import UNDECIDED, Runs
 from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
@@ -20,6 +21,7 @@ from conformance.paxos.scenarios import RUNS as PAXOS
 from conformance.raft.scenarios import RUNS as RAFT
 from model_check.behaviour.gate import Grounds, objection
 from model_check.behaviour.progress import doing
+from model_check.behaviour.wording import listed
 from model_check.traces.monitor.rules import PROPERTIES
 from spec.language.errors import IonianError
 
@@ -74,6 +76,15 @@ class Campaign:
     def step_kinds(self) -> dict[str, int]:
         """How often each kind of step of the spec was taken."""
         return {a.name: self.covered[a.name] for a in self.subject.spec.ir.actions}
+
+    @property
+    def checks_off(self) -> list[str]:
+        """What the runs did not check, because of how the code is written."""
+        optional = self.subject.optional_checks
+        found = [words for check, words in optional.items() if not self.covered[check]]
+        if fixed := fixed_numbers(self.subject.cluster.package()):
+            found.append(f"small values of {listed(fixed)}, which may be needed as written")
+        return found
 
     @property
     def spec_file(self) -> str:
@@ -135,6 +146,8 @@ class Campaign:
         }
         if self.covered[MONITORED]:
             found["monitor"] = {"checked": list(PROPERTIES.values()), "runs": self.covered[MONITORED], "not_seen": list(NOT_SEEN)}
+        if self.failure is None:
+            found["checks_off"] = self.checks_off
         if self.failure is None and self.objection:
             found["objection"] = self.objection
         if self.failure is not None:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, Protocol
+from typing import Any, ClassVar, Protocol
 
 from impl.host import Host
 
@@ -13,6 +13,7 @@ from impl.host import Host
 class Cluster(Protocol):
     """A cluster in which every event is a method call."""
 
+    has_roles: ClassVar[bool]
     links: dict[tuple[int, int], list[Any]]
     moves: list[tuple[Any, ...]]
     writing: set[int]

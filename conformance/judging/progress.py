@@ -152,7 +152,7 @@ def bare_majority(random: Random, cluster: Cluster) -> World:
 def _quorums(cluster: Cluster) -> Callable[[frozenset[int]], bool]:
     """Whether some nodes are a quorum."""
     config = next(iter(cluster.hosts.values())).config
-    return getattr(config, "is_quorum", None) or majority(tuple(cluster.hosts))
+    return config.is_quorum if hasattr(config, "quorums") else majority(tuple(cluster.hosts))
 
 
 def _survives_a_cut(cluster: Cluster, down: Sequence[int]) -> bool:
@@ -212,7 +212,7 @@ class Clients:
         self._since += [str(replace(world, down=()))] if replace(world, down=(), late=False, brief=False) != World() else []
         if not world.late:
             self._crash()
-        if any(hasattr(host.node, "role") for host in c.hosts.values()):
+        if c.has_roles:
             self._use_log()
         else:
             self._use_paxos()

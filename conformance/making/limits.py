@@ -1,35 +1,71 @@
-"""Limits that stand in the code of an implementation, such as the most entries in one batch. A run can make them small.
+"""Makes the limits in the code of an implementation small, such as the most entries in a batch.
 
-A mistake beyond a limit of 4,096 entries shows only in a run with more entries. With a limit of 2, it shows at once.
+A mistake beyond a limit of 4,096 entries shows only in a run with more entries. With a limit of 2,
+it shows at once. `large_numbers.py` decides which numbers are limits.
 """
 
 from __future__ import annotations
 
+import ast
 import functools
-import re
+import inspect
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
-from types import ModuleType
+from copy import deepcopy
+from dataclasses import dataclass
+from pathlib import Path
+from types import CodeType, FunctionType, ModuleType
 
-_NAME = re.compile(r"(^|_)(MAX|MOST|LIMIT)(_|$)")
-_VALUES = range(64, 1 << 21)
-"""Smaller limits are reached by every run. Larger numbers are bounds of a type."""
-_in_the_code: dict[tuple[str, str], int] = {}
-"""The limits that are changed at present: module, name and the value in the code."""
+from conformance.making.large_numbers import LARGE, SETTINGS, LargeNumber, large_numbers, value_of
+
+_WRAPPED = ("__wrapped__", "fget", "fset", "func")
+"""Where decorators and properties keep their functions."""
+
+
+@dataclass(frozen=True)
+class _Setting:
+    """A value for an attribute of a module, a class or a function."""
+
+    owner: object
+    attribute: str
+    value: object
+
+
+_small: dict[str, dict[int, int]] = {}
+"""For each package: what its limits are at present, by their values in the code."""
+_in_the_code: list[_Setting] = []
+"""The settings that restore them."""
 
 
 def limits_of(package: str) -> list[str]:
-    """The names of the limits in a package. A refactor may remove or rename them."""
-    return sorted({name for module in _modules(package) for name, value in vars(module).items() if _is_limit(name, value)})
+    """The names of the limits in a package. A limit without a name is called by its digits."""
+    return [number.name for number in _numbers(package) if number.is_limit]
+
+
+def fixed_numbers(package: str) -> list[str]:
+    """The large numbers that no run makes small, each with its place if it has no name."""
+    numbers = _numbers(package)
+    fixed = [number for number in numbers if not number.is_limit]
+    found = [n.name if n.constants else f"{n.value} at {n.place}" for n in fixed]
+    written = {number.value for number in numbers}
+    for module in _modules(package):  # a constant may be computed, as in `1 << BITS`
+        values = {name: value for name, value in vars(module).items() if type(value) is int}
+        found += [name for name, value in values.items() if value in LARGE and value not in written]
+    return [*dict.fromkeys(found)]
 
 
 def set_limit(package: str, name: str, value: int) -> None:
-    """Change a limit in all modules of a package that use it. Without such a limit, nothing happens."""
-    for module in _modules(package):
-        if name in vars(module):
-            _in_the_code.setdefault((module.__name__, name), vars(module)[name])
-            setattr(module, name, value)
+    """Change a limit, given by a name or by its digits. Without such a limit, nothing happens."""
+    for number in _numbers(package):
+        if name in (*number.constants, str(number.value)):
+            _small.setdefault(package, {})[number.value] = value
+    # One function may hold several limits, so all are changed anew.
+    _undo()
+    for setting in [s for changed, small in _small.items() for s in _settings(changed, small)]:
+        owner, attribute = setting.owner, setting.attribute
+        _in_the_code.append(_Setting(owner, attribute, getattr(owner, attribute)))
+        setattr(owner, attribute, setting.value)
 
 
 @contextmanager
@@ -38,15 +74,112 @@ def limits_restored() -> Iterator[None]:
     try:
         yield
     finally:
-        while _in_the_code:
-            (module, name), value = _in_the_code.popitem()
-            setattr(sys.modules[module], name, value)
+        _small.clear()
+        _undo()
 
 
-def _is_limit(name: str, value: object) -> bool:
-    return type(value) is int and value in _VALUES and _NAME.search(name) is not None
+def _undo() -> None:
+    while _in_the_code:
+        setting = _in_the_code.pop()
+        setattr(setting.owner, setting.attribute, setting.value)
+
+
+def _settings(package: str, small: dict[int, int]) -> Iterator[_Setting]:
+    """What changes some values: in constants, in defaults, and in the bodies of functions."""
+
+    def is_changed(value: object) -> bool:
+        return type(value) is int and value in small
+
+    for module in _modules(package):
+        recompiled = _recompiled(module, frozenset(small.items()))
+        for owner in _namespaces(module):
+            for name, value in vars(owner).items():
+                if is_changed(value) and not name.startswith("__"):
+                    yield _Setting(owner, name, small[value])
+        for function in _functions(module):
+            defaults, named = function.__defaults__ or (), function.__kwdefaults__ or {}
+            if any(map(is_changed, (*defaults, *named.values()))):
+                defaults = tuple(small[v] if is_changed(v) else v for v in defaults)
+                named = {k: small[v] if is_changed(v) else v for k, v in named.items()}
+                yield _Setting(function, "__defaults__", defaults)
+                yield _Setting(function, "__kwdefaults__", named)
+            if recompiled and function.__code__ in recompiled:
+                yield _Setting(function, "__code__", recompiled[function.__code__])
+
+
+class _Lower(ast.NodeTransformer):
+    """Replaces numbers in the source."""
+
+    def __init__(self, small: dict[int, int]) -> None:
+        self._small = small
+
+    def visit(self, node: ast.AST) -> ast.AST:
+        value = value_of(node)
+        if value is None:
+            return self.generic_visit(node)
+        return ast.copy_location(ast.Constant(self._small.get(value, value)), node)
+
+
+@functools.cache
+def _recompiled(module: ModuleType, small: frozenset[tuple[int, int]]) -> dict[CodeType, CodeType]:
+    """For the code of each function in which one of some numbers stands: its code with others."""
+    if not _literals_in_functions(module) & dict(small).keys():
+        return {}
+    tree, lowered = _tree(module), deepcopy(_tree(module))
+    _Lower(dict(small)).visit(lowered)
+    file = inspect.getfile(module)
+    old, new = (_codes(compile(t, file, "exec", dont_inherit=True)) for t in (tree, lowered))
+    return {before: after for before, after in zip(old, new, strict=True) if before != after}
+
+
+def _codes(code: CodeType) -> Iterator[CodeType]:
+    for inner in code.co_consts:
+        if isinstance(inner, CodeType):
+            yield inner
+            yield from _codes(inner)
+
+
+@functools.cache
+def _literals_in_functions(module: ModuleType) -> set[int | None]:
+    functions = [node for node in ast.walk(_tree(module)) if isinstance(node, ast.FunctionDef)]
+    return {value_of(node) for function in functions for node in ast.walk(function)}
+
+
+@functools.cache
+def _functions(module: ModuleType) -> list[FunctionType]:
+    """The functions and methods of a module, also behind properties and decorators."""
+    found = [value for owner in _namespaces(module) for value in vars(owner).values()]
+    for value in found:  # the list grows by what each value wraps
+        found += [getattr(value, name) for name in _WRAPPED if hasattr(value, name)]
+    return [f for f in found if isinstance(f, FunctionType) and f.__module__ == module.__name__]
+
+
+@functools.cache
+def _namespaces(module: ModuleType) -> list[object]:
+    """A module and its classes."""
+    classes = [value for value in vars(module).values() if isinstance(value, type)]
+    own = [cls for cls in classes if cls.__module__ == module.__name__]
+    return [module, *(cls for cls in own if cls.__name__ != SETTINGS)]
+
+
+@functools.cache
+def _numbers(package: str) -> list[LargeNumber]:
+    trees = {}
+    for module in _modules(package):
+        is_package = hasattr(module, "__path__")
+        file = module.__name__.replace(".", "/") + ("/__init__.py" if is_package else ".py")
+        trees[file] = _tree(module)
+    return large_numbers(trees)
+
+
+@functools.cache
+def _tree(module: ModuleType) -> ast.Module:
+    """The source of a module; none if it is compiled."""
+    file = inspect.getsourcefile(module)
+    return ast.parse(Path(file).read_bytes() if file else "")
 
 
 @functools.cache
 def _modules(package: str) -> list[ModuleType]:
-    return [module for name, module in sorted(sys.modules.items()) if f"{name}.".startswith(f"{package}.")]
+    loaded = sorted(sys.modules.items())
+    return [module for name, module in loaded if f"{name}.".startswith(f"{package}.")]

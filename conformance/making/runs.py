@@ -5,7 +5,7 @@ from __future__ import annotations
 import traceback
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Any, TypeAlias
 
@@ -91,7 +91,7 @@ class Runs:
         guided_runs: The number of runs in a guided search.
         make_node: Of a user's Raft: `module:function` or `path/to/file.py:function`.
         routes: Behaviours of the spec that runs follow.
-        beliefs: What the checker compares if the nodes show it.
+        optional_checks: What is checked only if the nodes show it, with the words for its absence.
         draw_features: Draws settings that turn optional features on, for a number of nodes.
         proof: The proof of the spec, by its name in `ionian prove`; empty if there is none.
         full_ends: In later seeds, one of so many situations ends with a full recovery.
@@ -109,7 +109,7 @@ class Runs:
     guided_runs: int = 80
     make_node: str = ""
     routes: Sequence[Route] = ()
-    beliefs: Sequence[str] = ()
+    optional_checks: Mapping[str, str] = field(default_factory=dict)
     draw_features: Callable[[Random, int], dict[str, Any]] | None = None
     proof: str = ""
     full_ends: int = 2

@@ -40,6 +40,8 @@ SLOTS = 8
 """The number of slots in the spec at the start of a run."""
 MOST_SLOTS = 1 << 17
 """A run is checked up to this slot."""
+_REPORTS = (messages.Accept, messages.Accepted, messages.Commit, messages.Behind)
+"""These messages must have a `commit_index`, so that a rename cannot turn its check off."""
 
 
 class Checker(PaxosChecker):
@@ -74,8 +76,8 @@ class Checker(PaxosChecker):
                 self._check(event, [], self._writing.pop(event.host, []))
             case events.Read(context=context):
                 self.reads.asked(context, len(self._chosen))
-            case events.Deliver(message=messages.Propose(commands=commands)):
-                self.arrived.update(commands)
+            case events.Deliver(message=messages.Propose() as forwarded):
+                self.arrived.update(forwarded.commands)
 
     def choose(self, m: Accept) -> None:
         """A quorum has voted for a proposal."""
@@ -107,7 +109,8 @@ class Checker(PaxosChecker):
             translated += translate(m, self.translation, self._accept_in, self.slots)
         if translated or type(event) is not events.BeginWrite:
             self.follow(event, a, translated, stored(host, a, self.translation, written))
-        claimed = max((getattr(m, "commit_index", 0) for m in sent), default=0)
+        reports = [m for m in sent if isinstance(m, _REPORTS) or hasattr(m, "commit_index")]
+        claimed = max((m.commit_index for m in reports), default=0)
         if claimed > len(self._chosen):
             raise WrongEvent(f"n{event.host} reports slots up to {claimed} as chosen, but only slots up to {len(self._chosen)} are")
 
@@ -171,11 +174,11 @@ class Checker(PaxosChecker):
 def _last_slot(m: messages.Message) -> int:
     """The last slot of a message; 0 if it has none."""
     match m:
-        case messages.Promise(first_slot=first, votes=votes):
-            return max([first, *(v.slot for v in votes)])
-        case messages.Accept(first_slot=first, commands=commands):
-            return first + len(commands) - 1
-        case messages.Accepted(last_slot=last):
-            return last
+        case messages.Promise():
+            return max([m.first_slot, *(v.slot for v in m.votes)])
+        case messages.Accept():
+            return m.first_slot + len(m.commands) - 1
+        case messages.Accepted():
+            return m.last_slot
         case _:
             return 0

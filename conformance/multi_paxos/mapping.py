@@ -87,20 +87,23 @@ def translate(
     Raises:
         WrongEvent: an Accepted is for a slot in which its ballot proposes nothing.
     """
+    # A pattern with fields would silently skip a message whose field was renamed.
     match m:
-        case messages.Prepare(ballot=ballot):
-            yield "prepares", Prepare(translation.ballot(ballot))
-        case messages.Promise(ballot=ballot, sender=sender, first_slot=first, votes=votes):
-            a, b, found = translation.acceptor(sender), translation.ballot(ballot), {v.slot: v for v in votes}
-            for s in range(first, slots + 1):
+        case messages.Prepare():
+            yield "prepares", Prepare(translation.ballot(m.ballot))
+        case messages.Promise():
+            a, b = translation.acceptor(m.sender), translation.ballot(m.ballot)
+            found = {v.slot: v for v in m.votes}
+            for s in range(m.first_slot, slots + 1):
                 yield "promises", Promise(a, b, slot(s), proposal(found.get(s), translation))
-        case messages.Accept(ballot=ballot, first_slot=first, commands=commands):
-            b = translation.ballot(ballot)
-            for s, command in enumerate(commands, first):
+        case messages.Accept():
+            b = translation.ballot(m.ballot)
+            for s, command in enumerate(m.commands, m.first_slot):
                 yield "accepts", Accept(b, slot(s), translation.value(command))
-        case messages.Accepted(ballot=ballot, sender=sender, first_slot=first, last_slot=last):
-            a, b = translation.acceptor(sender), translation.ballot(ballot)
-            for s in range(first, last + 1):
+        case messages.Accepted():
+            a, b = translation.acceptor(m.sender), translation.ballot(m.ballot)
+            for s in range(m.first_slot, m.last_slot + 1):
                 if (accept := accept_in(b, slot(s))) is None:
-                    raise WrongEvent(f"n{sender} accepted slot {s} in ballot {describe_ballot(ballot)}, but this ballot proposes nothing there")
+                    wrong = f"n{m.sender} accepted slot {s} in ballot {describe_ballot(m.ballot)}"
+                    raise WrongEvent(f"{wrong}, but this ballot proposes nothing there")
                 yield "accepteds", Accepted(a, b, slot(s), accept.value)

@@ -14,4 +14,5 @@ class Cluster(cluster.Cluster):
 
     protocol = "paxos"
     checker_class = Checker
+    has_roles = False
     brisk: ClassVar[Mapping[str, Any]] = {"retry_ticks": 1, "backoff_ticks": 1}

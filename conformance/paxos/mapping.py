@@ -51,14 +51,17 @@ def stored(host: CheckedNode, translation: Translation) -> Cells:
 def translate(m: messages.Message, translation: Translation) -> tuple[str, SpecMessage] | None:
     """The message of the spec and the variable that holds it; None for a Nack."""
     ballot = translation.ballot(m.ballot)
+    # A pattern with fields would silently skip a message whose field was renamed.
     match m:
         case messages.Prepare():
             return "prepares", Prepare(ballot)
-        case messages.Promise(sender=sender, highest_vote=vote):
-            return "promises", Promise(translation.acceptor(sender), ballot, translation.vote(vote))
-        case messages.Accept(value=value):
-            return "accepts", Accept(ballot, translation.value(value))
-        case messages.Accepted(sender=sender, value=value):
-            return "accepteds", Accepted(translation.acceptor(sender), ballot, translation.value(value))
+        case messages.Promise():
+            vote = translation.vote(m.highest_vote)
+            return "promises", Promise(translation.acceptor(m.sender), ballot, vote)
+        case messages.Accept():
+            return "accepts", Accept(ballot, translation.value(m.value))
+        case messages.Accepted():
+            value = translation.value(m.value)
+            return "accepteds", Accepted(translation.acceptor(m.sender), ballot, value)
         case _:
             return None

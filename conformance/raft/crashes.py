@@ -68,8 +68,8 @@ def _store_what_was_received(search: RaftSearch, s: NodeState, writing: Sequence
     found = log(s, search.translation)
 
     def is_stored() -> bool:
-        has_snapshot = snapshot_index(s) == run.peek("snapshot_index", n)
-        return has_snapshot and list(found) == run.peek("log", n)
+        in_spec = run.peek("snapshot_index", n), run.peek("log", n)
+        return in_spec == (snapshot_index(s), list(found))
 
     if is_stored():
         return

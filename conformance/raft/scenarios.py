@@ -14,7 +14,7 @@ from conformance.making.situations import MOST_TICKS, answer, propose_many, rebo
 from conformance.raft.cluster import Cluster
 from conformance.raft.duties import DUTIES
 from conformance.raft.routes.follow import stored_routes
-from conformance.raft.rules import beliefs
+from conformance.raft.rules.watch import OPTIONAL_CHECKS
 from conformance.raft.situations import SITUATIONS, snapshot_under_way, terms_ahead_of_the_longest_log
 from impl.raft.messages import InstallSnapshot
 from spec.deployed_raft import DeployedRaft
@@ -272,7 +272,7 @@ RUNS = Runs(
     SETTINGS,
     situations=SITUATIONS,
     routes=tuple(stored_routes().values()),
-    beliefs=beliefs.KINDS,
+    optional_checks=OPTIONAL_CHECKS,
     draw_features=draw_features,
     proof="deployed-raft",
     guided_runs=60,

@@ -131,12 +131,11 @@ def _gaps(campaign: Campaign) -> list[str]:
     """What the runs could not show."""
     never = [name for name, times in campaign.step_kinds.items() if not times]
     sizes = [str(nodes) for nodes in sorted({*MIX}) if nodes not in campaign.sizes]
-    unseen = [kind for kind in campaign.subject.beliefs if not campaign.covered[kind]]
     return [
         *([f"{', '.join(sizes)} nodes"] if sizes else []),
         *([f"the spec's step{'s' if len(never) > 1 else ''} {', '.join(never)}"] if never else []),
         *([f"progress in {counted(undecided, 'run')} with too many messages"] if (undecided := campaign.covered[UNDECIDED]) else []),
-        *([f"beliefs about {listed(unseen)}, which no node showed"] if unseen else []),
+        *campaign.checks_off,
         *(["clocks beyond max_drift", "lost disks"] if campaign.subject.draw_features else []),
         *([] if campaign.subject.proof else ["a proof of this spec"]),
         "malformed messages",

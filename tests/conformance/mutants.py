@@ -119,15 +119,16 @@ def main(arguments: Sequence[str]) -> int:
     """Plant the named mistakes, or all, and print their rows. With `--write`, each row goes into the table at once."""
     names = [a for a in arguments if not a.startswith("--")]
     rows = {m: row for m in everyone() for row in TABLE.read_text().splitlines() if row.startswith(_head(m))}
+    failed = False
     for mutant in (m for m in everyone() if not names or any(n in m.name for n in names)):
         try:
             rows[mutant] = said = _row(mutant, catch(mutant))
         except NotApplicable as reason:
-            said = f"{mutant.name}: not applicable, {reason}"
+            said, failed = str(reason), True
         print(said, flush=True)  # noqa: T201  # a command line of its own
         if "--write" in arguments:
             TABLE.write_text(table([rows[m] for m in everyone() if m in rows]))
-    return int(any("**survives**" in row for row in rows.values()))
+    return int(failed or any("**survives**" in row for row in rows.values()))
 
 
 if __name__ == "__main__":

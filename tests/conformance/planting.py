@@ -1,26 +1,26 @@
 """How a change is planted in `impl`.
 
 A `Replacement` wraps or replaces a function, so it survives a refactor within this function.
-If a refactor removes the function, the change is not applicable.
+If a refactor removes the function, the change's test fails: a skipped test would check nothing.
 """
 
 from __future__ import annotations
 
 import pkgutil
 import shutil
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from types import FunctionType
 from typing import Any
-from unittest import SkipTest
 
 REPOSITORY = Path(__file__).parents[2]
 
 
-class NotApplicable(SkipTest):
-    """The function that a mistake changes is not there any more. pytest then skips the test."""
+class NotApplicable(Exception):
+    """The function that a mistake changes is not there any more."""
 
 
 @dataclass(frozen=True)
@@ -42,8 +42,9 @@ class Replacement:
         """The function. Raises NotApplicable if there is none."""
         try:
             return pkgutil.resolve_name(f"impl.{self.package}.{self.function}")
-        except AttributeError as error:
-            raise NotApplicable(str(error)) from None
+        except (AttributeError, ImportError):
+            gone = f"impl.{self.package}.{self.function} is gone"
+            raise NotApplicable(f'{gone}; plant "{self.name}" where its work is done now') from None
 
     @contextmanager
     def in_place(self) -> Iterator[None]:
@@ -68,6 +69,17 @@ def planted(mutant: Replacement, folder: Path) -> None:
     mutant.find()
     plant = f"from tests.conformance.mutants import named\n(mistake := named({mutant.name!r}, {mutant.package!r}).in_place()).__enter__()\n"
     (folder / "impl" / "__init__.py").write_text(plant)
+
+
+def hide(monkeypatch: Any, owner: type, hidden: str) -> None:
+    """To the checker, a refactor has renamed an attribute of a class's instances."""
+
+    def attribute(instance, name):
+        if name == hidden and sys._getframe(1).f_globals["__name__"].startswith("conformance"):
+            raise AttributeError(name, name=name, obj=instance)
+        return object.__getattribute__(instance, name)
+
+    monkeypatch.setattr(owner, "__getattribute__", attribute)
 
 
 def seeing(name: str, value: Callable[..., Any]) -> Callable[..., Any]:

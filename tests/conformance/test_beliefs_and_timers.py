@@ -1,15 +1,12 @@
 """Wrong beliefs and wrong timers are found by random runs alone, before they do harm."""
 
-import sys
-
 import pytest
 
 from conformance.raft import Cluster
-from conformance.raft.rules import beliefs
 from conformance.raft.scenarios import RUNS
 from impl.raft.state import State
 from ionian.report.conformance import text
-from tests.conformance.planting import Replacement, keeping
+from tests.conformance.planting import Replacement, hide, keeping
 from tests.conformance.reported_mutants import BELIEFS_AND_TIMERS
 
 SENTENCES = (
@@ -26,17 +23,6 @@ SENTENCES = (
 
 def first_failure():
     return next(filter(None, (RUNS.chaos(seed, 5 if seed % 2 else 3).failure for seed in range(20))))
-
-
-def hide(monkeypatch, hidden):
-    """To the checker, a refactor has renamed an attribute."""
-
-    def attribute(node, name):
-        if name == hidden and sys._getframe(1).f_globals["__name__"].startswith("conformance"):
-            raise AttributeError(name)
-        return object.__getattribute__(node, name)
-
-    monkeypatch.setattr(State, "__getattribute__", attribute)
 
 
 @pytest.mark.slow
@@ -58,14 +44,8 @@ def test_a_vote_that_nobody_granted_is_found_without_a_majority():
 
 
 def test_a_hidden_timer_is_judged_by_its_elections(monkeypatch):
-    hide(monkeypatch, "election_elapsed")
+    hide(monkeypatch, State, "election_elapsed")
     with Replacement("early", "replication.handle_append_entries", keeping("election_elapsed")).in_place():
         assert "stands for election, but" in str(first_failure().error)
     with Replacement("late", "election.stand", lambda *_: None).in_place():
         assert "starts no election" in str(first_failure().error)
-
-
-def test_hidden_beliefs_do_not_count_as_covered(monkeypatch):
-    assert {*beliefs.KINDS} <= {*RUNS.chaos(0, 3, 0).covered}
-    hide(monkeypatch, "progress")
-    assert {*beliefs.KINDS} & {*RUNS.chaos(0, 3, 0).covered} == {beliefs.VOTES}

@@ -1,14 +1,17 @@
 """Mistakes planted in `impl/` are found. They are a suite of their own: `pytest -m planted`.
 
-A mistake whose place a refactor has removed is skipped. One that survives is a defect of the refinement tests, not of `impl/`.
+A mistake whose function a refactor has removed fails its test; plant it in the new place.
+One that survives is a defect of the refinement tests, not of `impl/`.
 """
 
 from __future__ import annotations
 
+from unittest import SkipTest
+
 import pytest
 
 from conformance.making.limits import limits_restored
-from tests.conformance.mutants import TABLE, NotApplicable, Replacement, catch, everyone, planted
+from tests.conformance.mutants import TABLE, NotApplicable, Replacement, catch, everyone, main
 
 QUICK = (
     "a candidate leads with one vote too few",
@@ -31,9 +34,20 @@ def test_a_planted_mistake_is_found(mutant):
         exec(found.result["reproduction"], {})  # the run shows the mistake and nothing else: correct code passes it
 
 
-def test_a_mistake_whose_place_is_gone_is_not_applicable(tmp_path):
-    with pytest.raises(NotApplicable, match="no_such_function"):
-        planted(Replacement("of a function that was removed", "election.no_such_function", print), tmp_path)
+def test_the_function_of_every_mistake_exists():
+    """So the plain tests show that it is gone, and not only the long ones."""
+    assert all(callable(mutant.find()) for mutant in everyone())
+
+
+@pytest.mark.parametrize("function", ["election.no_such_function", "no_such_module.stand"])
+def test_a_mistake_whose_function_is_gone_fails(function, monkeypatch, capsys):
+    gone = Replacement("a mistake", function, print)
+    with pytest.raises(NotApplicable, match=f"{function} is gone") as raised:
+        catch(gone)
+    assert not isinstance(raised.value, SkipTest), "pytest would skip the test"
+    monkeypatch.setattr("tests.conformance.mutants.everyone", lambda: [gone])
+    assert main([]) == 1
+    assert 'plant "a mistake"' in capsys.readouterr().out
 
 
 def test_the_table_has_every_mistake_and_none_survives():

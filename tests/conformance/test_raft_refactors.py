@@ -9,6 +9,9 @@ from dataclasses import replace
 import pytest
 
 from conformance.campaign import MIX
+from conformance.judging.violation import RefinementViolation
+from conformance.making.situations import round_trip
+from conformance.raft import Cluster
 from conformance.raft.mapping import RaftNode
 from conformance.raft.scenarios import RUNS
 from impl.raft import replication
@@ -96,3 +99,32 @@ def test_the_runs_read_only_the_documented_variables(monkeypatch):
     monkeypatch.setattr(State, "__getattribute__", noted)
     assert_conforms(())
     assert read == {*RaftNode.__annotations__, "log"}
+
+
+def test_a_read_may_be_answered_before_the_commit_index_rises():
+    """The leader has the acknowledgement that commits, but steps down before it uses it."""
+    c = Cluster(3, election_ticks=2, pre_vote=False)
+    c.stand(1)
+    round_trip(c, 1, 2)
+    c.read(1)
+    with Replacement("later", "replication.handle_append_reply", keeping("commit_index")).in_place():
+        round_trip(c, 1, 2)
+    for _ in range(4):
+        c.tick(1)
+    c.begin(1)
+    (answer,) = c.hosts[1].writing.read_states
+    assert c.role(1) == "follower"
+    assert answer.read_index > c.hosts[1].node.commit_index
+
+
+def test_a_read_must_not_wait_for_an_entry_that_no_quorum_holds():
+    c = Cluster(3, election_ticks=2, pre_vote=False)
+    c.elect(1)
+    c.read(1)
+    round_trip(c, 1, 2)
+    index = c.propose_batch(1, 1)
+    node = c.hosts[1].node
+    node.read_states = [replace(answer, read_index=index) for answer in node.read_states]
+    with pytest.raises(RefinementViolation) as refused:
+        c.begin(1)
+    assert "at index 2, which is not committed" in str(refused.value)

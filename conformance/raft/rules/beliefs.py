@@ -30,9 +30,14 @@ from model_check.traces.raft_rules import NAMED
 from spec import raft as spec
 
 MATCHES = "matches"
-VOTES = "votes"
+VOTES = "votes and pre-votes"
 CONFIRMATIONS = "confirmations of reads"
 KINDS = (MATCHES, VOTES, CONFIRMATIONS)
+READ_FROM = {
+    MATCHES: "`progress[p].match_index`",
+    VOTES: "`votes`",
+    CONFIRMATIONS: "`read_round` and `progress[p].read_round`",
+}
 
 _OF_MATCHES = "A leader's matchIndex starts at 0, and rises only by replies (Raft, Figure 2)."
 _OF_VOTES = "A vote counts only in the election for which it was granted (Raft, section 5.2)."
@@ -54,7 +59,7 @@ class Beliefs:
     def __init__(self, run: Run) -> None:
         self._run = run
         self.shown: set[str] = set()
-        """The kinds of beliefs that some node has shown."""
+        """The kinds of beliefs that some node has shown. Its timer is one."""
         self._pre_votes: set[tuple[int, int, int]] = set()
         """Those that have arrived: term, voter and candidate."""
         self._deserved: set[tuple[int, int, int]] = set()
@@ -139,7 +144,8 @@ class Beliefs:
             votes = frozenset(voter for voter, granted in node.votes.items() if granted is True)
         except AttributeError:
             return frozenset()
-        self.shown.add(VOTES)
+        if votes:  # if `votes` has other values than True, none is ever compared
+            self.shown.add(VOTES)
         return votes
 
     def _matches(self, node: Raft) -> dict[int, int]:

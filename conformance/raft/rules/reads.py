@@ -43,6 +43,31 @@ class _Read:
     """Those of the leaders at which it has waited."""
 
 
+class Acknowledgements:
+    """What the disks hold of one leader's log, as far as the leader can know.
+
+    A leader may answer a read before it raises its commit index, and then step down. The answer is
+    right if the acknowledgements allowed that commit.
+    """
+
+    def __init__(self, inherited: int) -> None:
+        self._inherited = inherited
+        """The last entry of an earlier term. Copies of those entries decide nothing (Figure 8)."""
+        self._held: dict[int, int] = {}
+
+    def note(self, n: int, index: int) -> None:
+        """A node has written the log up to an index."""
+        self._held[n] = max(self._held.get(n, 0), index)
+
+    def decided(self, members: Members) -> int:
+        """The last entry of the leader's term that a quorum holds; 0 if there is none."""
+        for index in sorted({*self._held.values()}, reverse=True):
+            holders = [n for n, held in self._held.items() if held >= index]
+            if index > self._inherited and is_quorum(members, holders):
+                return index
+        return 0
+
+
 class Reads(reads.Reads):
     """The reads of a run."""
 
@@ -53,7 +78,7 @@ class Reads(reads.Reads):
         self.waiting: dict[int, dict[bytes, _Read]] = {n: {} for n in nodes}
         """The reads that each node has received and not answered."""
         self.highest_commit = 0
-        """The highest commit index that any node has had."""
+        """The highest commit index that any node has had, or that a leader was free to take."""
 
     def arrive(self, n: int, context: bytes) -> None:
         """A read arrives at a node, from a client or a follower."""

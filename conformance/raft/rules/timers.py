@@ -32,15 +32,22 @@ ONLY_VOTERS = "Only voters stand, and those who have just been removed (disserta
 REMOVED = "A leader steps down once its removal is committed (Raft, section 6)."
 CHECK_QUORUM = "A leader steps down if it hears no quorum, and only then (dissertation, 6.2)."
 
+RESTARTS = "restarts of the election timer"
+"""The check that needs `election_elapsed`."""
+
 _APPENDS = (messages.AppendEntries, messages.InstallSnapshot)
 _OF_LEADERS = (*_APPENDS, messages.ReadReply, messages.TimeoutNow)
 _STANDING = (Role.PRE_CANDIDATE, Role.CANDIDATE)
 
 
 class ElectionTimer:
-    """The bounds on the timer of one node, from its start to its crash. Times are in its ticks."""
+    """The bounds on the timer of one node, from its start to its crash. Times are in its ticks.
 
-    def __init__(self, config: Config, node: Raft, change: Change) -> None:
+    It adds RESTARTS to `shown` if the node shows its timer.
+    """
+
+    def __init__(self, config: Config, node: Raft, change: Change, shown: set[str]) -> None:
+        self._shown = shown
         self._name = f"n{config.id}"
         self._config = config
         self._node = node
@@ -171,6 +178,7 @@ class ElectionTimer:
         elapsed = getattr(self._node, "election_elapsed", None)
         if type(elapsed) is not int:
             return
+        self._shown.add(RESTARTS)
         if elapsed < waited:
             wrong = f"{self._name} restarted its election timer"
             raise WrongEvent(f"{wrong}, but heard no leader and granted no vote", MUST_NOT)

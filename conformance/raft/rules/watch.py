@@ -6,16 +6,22 @@ from collections.abc import Mapping
 from math import inf
 
 from conformance.raft.mapping import View
-from conformance.raft.rules.beliefs import Belief, Beliefs
+from conformance.raft.rules.beliefs import READ_FROM, Belief, Beliefs
 from conformance.raft.rules.leases import Lease
 from conformance.raft.rules.members import Changes
-from conformance.raft.rules.reads import Reads
-from conformance.raft.rules.timers import ElectionTimer
+from conformance.raft.rules.reads import Acknowledgements, Reads
+from conformance.raft.rules.timers import RESTARTS, ElectionTimer
 from impl.host import RaftHost, events
 from impl.raft import Entries, Raft
-from impl.raft.messages import ReadRequest, TimeoutNow
+from impl.raft.messages import AppendReply, ReadRequest, TimeoutNow
 from model_check.behaviour.run import Run
 from spec.raft import Role
+
+OPTIONAL_CHECKS = {
+    **{kind: f"beliefs about {kind}, which no node showed in {at}" for kind, at in READ_FROM.items()},
+    RESTARTS: f"{RESTARTS}, which no node showed in `election_elapsed`",
+}
+"""The checks that a rename turns off, each with the words in which the report then lists it."""
 
 _WRITES = (events.BeginWrite, events.FinishWrite)
 
@@ -34,13 +40,15 @@ class Watch:
 
     def __init__(self, rules: Rules, host: RaftHost, node: Raft, view: View) -> None:
         self._rules = rules
+        self._host = host
         self._config = host.config
         self._node = node
         self._view = view
         self._change = rules.changes.up_to(view.last_term, view.last_index)
         self._belief: Belief | None = None
         self._lease = Lease(host.config)
-        self.timer = ElectionTimer(host.config, node, self._change)
+        self._acknowledgements = Acknowledgements(0)
+        self.timer = ElectionTimer(host.config, node, self._change, rules.beliefs.shown)
         rules.reads.waiting[host.id].clear()
 
     def observe(self, event: events.Event, view: View, appended: Entries | None) -> Belief | None:
@@ -63,6 +71,10 @@ class Watch:
         elif type(message) is ReadRequest:
             rules.reads.arrive(n, message.context)
         if view.role is Role.LEADER:
+            if before.role is not Role.LEADER:
+                self._acknowledgements = Acknowledgements(before.last_index)
+            if type(message) is AppendReply and message.success and message.term == view.current_term:
+                self._acknowledgements.note(message.sender, message.match_index)
             self._follow_reads(event)
             if type(event) in _WRITES and view == before:
                 return None  # the next event shows the same beliefs, and half of all are writes
@@ -85,5 +97,8 @@ class Watch:
         reads, view = self._rules.reads, self._view
         reads.highest_commit = max(reads.highest_commit, view.commit_index)
         if reads.waiting[event.host]:
+            self._acknowledgements.note(event.host, self._host.disk.storage.last_index())
+            decided = self._acknowledgements.decided(self._change.members)
+            reads.highest_commit = max(reads.highest_commit, decided)
             left = -inf if event.now is None else self._lease.left(event.now, view)
             reads.note_leader(event.host, view, self._change.members, left)
