@@ -39,7 +39,8 @@ the spec. No mistake can hide behind that (`tests/conformance/test_raft_toleranc
 
 `translation.py` translates messages, and `reasons.py` says why an event is wrong. `cluster.py`, `scenarios.py` and `situations.py` make the runs,
 with `routes/` from the explorer and drifting `clocks.py`. `operator.py` demands that changes of members end.
-`storage.py` tests a user's storage, with `storage_faults.py` and `storage_runs.py`.
+`storage.py` tests a user's storage, with `storage_faults.py`, `storage_runs.py` and
+`storage_sequences.py`.
 """
 
 from conformance.raft.cluster import Cluster

@@ -18,6 +18,9 @@ A node reads its persisted state through `impl.raft.Storage`; you write this sta
 - If you ask for these checks (`storage_faults.py`): the folder is locked, compaction frees space, and the storage refuses a wiped folder, another owner's,
   and a later format.
 
+**Which writes are tried.** Every sequence of up to five writes, over an alphabet of eight. Then
+Hypothesis, if it is installed, draws sequences of up to sixty (`storage_sequences.py`).
+
 **How a crash is simulated.** The checks make random writes, and copy the folder after each. A crash leaves one of these copies, in which a file of the next
 write ends anywhere. What should be there is what `impl.raft.MemoryStorage` holds after the same writes. A copy does not show whether `sync` reached the disk.
 So each file that has changed must be handed to `os.fsync` or `os.fdatasync`. A storage that syncs outside Python, such as SQLite, cannot be checked.
@@ -26,7 +29,8 @@ So each file that has changed must be handed to `os.fsync` or `os.fdatasync`. A 
 from __future__ import annotations
 
 from conformance.raft.storage_faults import FaultChecks
-from conformance.raft.storage_runs import Files, WritableStorage, Write, contents, state
+from conformance.raft.storage_runs import Files, WritableStorage, Write, contents, new_folder, state
+from conformance.raft.storage_sequences import try_long_ones, try_short_ones
 from impl.raft import Entries
 
 __all__ = ["Files", "StorageContract", "WritableStorage", "Write", "state"]
@@ -34,6 +38,21 @@ __all__ = ["Files", "StorageContract", "WritableStorage", "Write", "state"]
 
 class StorageContract(FaultChecks):
     """The checks. Inherit from this class, and write `open`."""
+
+    depth = 5
+    """All sequences of so many writes are tried. Each further write takes six times as long."""
+    long_sequences = 200
+    """The number of sequences that Hypothesis draws."""
+
+    def test_every_short_sequence_of_writes(self) -> None:
+        """The storage holds what was written, and nothing that was deleted, whenever it is opened."""
+        with new_folder() as folder:
+            try_short_ones(self._opened, folder, self.depth)
+
+    def test_long_sequences_of_writes(self) -> None:
+        """The same holds for long logs, large commands and empty ones."""
+        with new_folder() as folder:
+            try_long_ones(self._opened, folder, self.long_sequences)
 
     def test_what_was_written_is_read(self) -> None:
         """Without a crash, the storage holds what was written, also after it was opened again."""

@@ -11,7 +11,6 @@ from copy import deepcopy
 from pathlib import Path
 from random import Random
 from typing import Any, Protocol, TypeAlias
-from unittest import mock
 
 from impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
 
@@ -83,7 +82,7 @@ class Run:
         """Make one more write."""
         method, arguments = write = self._draw()
         self.writes.append(write)
-        self.expected.append(_after(self.expected[-1], write))
+        self.expected.append(after(self.expected[-1], write))
         getattr(storage, method)(*arguments)
 
     def note_sync(self, file: int) -> None:
@@ -113,9 +112,9 @@ class Run:
     def crashes(self) -> Iterator[tuple[int, dict[str, bytes]]]:
         """What crashes may leave, each with the number of writes that were made before the interrupted one."""
         for number in range(_WRITES):
-            before, after = ({name: content for name, (_, content) in files.items()} for files in self.files[number : number + 2])
+            before, later = ({name: content for name, (_, content) in files.items()} for files in self.files[number : number + 2])
             yield number, before
-            for name, new in after.items():
+            for name, new in later.items():
                 old, on_disk = before.get(name, b""), self._on_disk.get(self.files[number + 1][name][0], b"")
                 kept = max(len(part) for part in (old, old.rstrip(b"\0"), on_disk, b"") if new.startswith(part))
                 if self._synced_as.get(self.files[number + 1][name], name) != name:
@@ -127,14 +126,7 @@ class Run:
     def crashed(self, files: dict[str, bytes], folder: Path | None = None) -> Path:
         """A folder with these files."""
         folder = folder or self.folder.with_name("after a crash")
-        for path in folder.rglob("*"):
-            if path.is_file():
-                path.unlink()
-        for name, content in files.items():
-            path = folder / name
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(content)
-        folder.mkdir(exist_ok=True)
+        fill(folder, files)
         return folder
 
     def allowed(self, number: int) -> list[Any]:
@@ -146,7 +138,7 @@ class Run:
             found.append(state(before))
             for entries in arguments if method == "append" else ():
                 parts = (Entries(entries.first_index, entries.terms[:count], entries.commands[:count]) for count in range(len(entries)))
-                found += [state(_after(before, ("append", (part,)))) for part in parts]
+                found += [state(after(before, ("append", (part,)))) for part in parts]
         return found
 
 
@@ -157,7 +149,7 @@ def state(storage: Storage) -> Any:
     return storage.hard_state(), storage.snapshot(), first, storage.term(first - 1), entries
 
 
-def _after(before: MemoryStorage, write: Write) -> MemoryStorage:
+def after(before: MemoryStorage, write: Write) -> MemoryStorage:
     """A storage in memory after one more write."""
     found, (method, arguments) = deepcopy(before), write
     getattr(found, method)(*arguments)
@@ -177,10 +169,41 @@ def contents(folder: Path) -> dict[str, bytes]:
     return {name: content for name, (_, content) in _files(folder).items()}
 
 
+def fill(folder: Path, files: dict[str, bytes]) -> None:
+    """Let a folder hold these files, and no others."""
+    for path in folder.rglob("*"):
+        if path.is_file():
+            path.unlink()
+    for name, content in files.items():
+        path = folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(content)
+    folder.mkdir(exist_ok=True)
+
+
 @contextmanager
 def new_run(seed: int) -> Iterator[Run]:
     """A run in an empty folder. It sees all syncs."""
-    with tempfile.TemporaryDirectory(prefix="ionian-storage-") as name:
-        run = Run(Path(name, "storage"), Random(seed))
-        with mock.patch.object(os, "fsync", run.note_sync), mock.patch.object(os, "fdatasync", run.note_sync, create=True):
+    with new_folder() as parent:
+        run = Run(parent / "storage", Random(seed))
+        with _syncing_by(run.note_sync):
             yield run
+
+
+@contextmanager
+def new_folder() -> Iterator[Path]:
+    """An empty folder. Syncs do nothing meanwhile, because thousands would take minutes."""
+    with tempfile.TemporaryDirectory(prefix="ionian-storage-") as name, _syncing_by(lambda _: None):
+        yield Path(name)
+
+
+@contextmanager
+def _syncing_by(sync: Callable[[int], None]) -> Iterator[None]:
+    names = "fsync", "fdatasync"
+    real = {name: getattr(os, name) for name in names if hasattr(os, name)}
+    vars(os).update(dict.fromkeys(names, sync))
+    try:
+        yield
+    finally:
+        del os.fdatasync  # macOS has none of its own
+        vars(os).update(real)

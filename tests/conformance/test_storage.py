@@ -14,7 +14,8 @@ from conformance.raft.storage import StorageContract
 from examples.file_storage import FileStorage, record
 from impl.raft import Entries, MemoryStorage, StorageError
 
-WRITTEN, BEGINNING, GOES_ON = CHECKS = [name for name in vars(StorageContract) if name.startswith("test_")]
+TESTS = [name for name in vars(StorageContract) if name.startswith("test_")]
+WRITTEN, BEGINNING, GOES_ON = CHECKS = [name for name in TESTS if "sequence" not in name]
 
 
 class DoesNotSync(FileStorage):
@@ -91,6 +92,7 @@ class TestTheExample(StorageContract):
         return FileStorage(folder)
 
     locks = shrinks = notices_wipes = True
+    depth, long_sequences = 3, 20  # test_storage_sequences.py has the full numbers
 
     def open_as(self, folder, cluster, node, new):
         return FileStorage(folder, (cluster, node), new)

@@ -47,6 +47,7 @@ class LogStorage:
 
 class TestTheLog(StorageContract):
     locks = shrinks = True
+    depth, long_sequences = 3, 20
     test_a_wiped_folder_is_refused = None  # the peers do that: test_operation.py
     open = LogStorage
 
@@ -57,6 +58,15 @@ class TestTheLog(StorageContract):
         with pytest.MonkeyPatch.context() as patch, closing(LogStorage(folder)) as storage:
             patch.setattr(records, "VERSION", 2)
             storage.log._replace_file()
+
+
+@pytest.mark.long
+def test_the_log_holds_every_sequence_of_writes():
+    class Contract(StorageContract):
+        open = LogStorage
+
+    Contract().test_every_short_sequence_of_writes()
+    Contract().test_long_sequences_of_writes()
 
 
 def written(path, commands):

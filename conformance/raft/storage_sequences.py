@@ -1,0 +1,198 @@
+"""Sequences of writes for `StorageContract`: all short ones, and long ones from Hypothesis.
+
+A storage can go wrong in what it keeps in memory, or in what it reads back. So each short sequence
+is tried twice: opened anew after each write, and only after the last one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import AbstractContextManager, ExitStack
+from dataclasses import dataclass, replace
+from enum import Enum
+from pathlib import Path
+from typing import TypeAlias
+from unittest import SkipTest
+
+from conformance.raft.storage_runs import WritableStorage, Write, after, contents, fill, state
+from impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
+
+Open: TypeAlias = Callable[[Path], AbstractContextManager[WritableStorage]]
+
+_START: Write = "set_hard_state", (HardState(1000),)
+"""It comes before each sequence. So each write can have a new term, without another write."""
+_MOST_STEPS = 60
+_SIZES = (0, 1, 40, 5000)
+"""Of commands and snapshots, in bytes. A new leader's first command is empty."""
+
+
+class Then(Enum):
+    """What happens after a write and its sync."""
+
+    GO_ON = "go on"
+    CLOSE = "close the storage, and open it again"
+    KILL = "kill the process, and open the storage again"
+
+
+@dataclass(frozen=True)
+class Step:
+    """A write that fits any log, because it names a place and no index."""
+
+    method: str
+    place: int = -1
+    """0 is the first entry that the log holds, -2 the last one, and -1 the place after it."""
+    count: int = 1
+    """The number of entries in an append."""
+    size: int = 1
+    """The bytes of each command, or of the snapshot."""
+    then: Then = Then.GO_ON
+
+    def write(self, now: Storage, term: int) -> Write:
+        """The write for a storage. Its entries, or a leader's snapshot, have the given term."""
+        first, last = now.first_index(), now.last_index()
+        places = range(first, last + 2)
+        index = places[self.place % len(places)]
+        if self.method == "append":
+            commands = [self._data(term + n) for n in range(self.count)]
+            return "append", (Entries(index, [term] * self.count, commands),)
+        if self.method == "restore":
+            end = index if index <= last else last + 2
+            return "restore", (Snapshot(end, term, self._data(term)),)
+        if self.method == "compact" and first <= last:
+            return "compact", (min(index, last), self._data(term))
+        # An empty log has nothing to compact, so that step is a vote or a new term, too.
+        old = now.hard_state()
+        voted = HardState(old.current_term, 1 + term % 3)
+        new = voted if old.voted_for is None else HardState(old.current_term + 1)
+        return "set_hard_state", (new,)
+
+    def _data(self, number: int) -> bytes:
+        return bytes([ord("a") + number % 26]) * self.size
+
+
+ALPHABET = (
+    Step("set_hard_state"),
+    Step("append", count=5),
+    Step("append", 0, count=2),  # replaces all entries
+    Step("append", 1),  # replaces all but the first, and shortens the log
+    Step("compact", 0),
+    Step("compact", -2),
+    Step("restore", 1),  # the entries after this snapshot must go, too
+    Step("restore"),
+)
+
+
+def short_sequences(depth: int) -> Iterator[tuple[Step, ...]]:
+    """Each sequence of up to `depth` steps of the alphabet, the shorter ones first."""
+    level: list[tuple[tuple[Step, ...], MemoryStorage]] = [((), after(MemoryStorage(), _START))]
+    for term in range(1, depth + 1):
+        level = [
+            ((*steps, step), after(now, step.write(now, term)))
+            for steps, now in level
+            for step in _distinct(now, term)
+        ]
+        yield from (steps for steps, _ in level)
+
+
+def _distinct(now: Storage, term: int) -> Iterable[Step]:
+    """The steps of the alphabet whose entry the log holds, each write only once."""
+    held = now.last_index() - now.first_index() + 1
+    possible = [step for step in ALPHABET if -held - 1 <= step.place < held]
+    return {repr(step.write(now, term)): step for step in possible}.values()
+
+
+def try_short_ones(open_storage: Open, folder: Path, depth: int) -> None:
+    """Try each sequence of up to `depth` writes."""
+    for steps in short_sequences(depth):
+        play(open_storage, folder, [replace(step, then=Then.KILL) for step in steps])
+        play(open_storage, folder, [*steps[:-1], replace(steps[-1], then=Then.CLOSE)])
+
+
+def try_long_ones(open_storage: Open, folder: Path, examples: int) -> None:
+    """Let Hypothesis choose long sequences, and shorten one that fails."""
+    try:
+        import hypothesis.strategies  # noqa: PLC0415  # a user need not have it
+    except ImportError:
+        raise SkipTest("pip install hypothesis to try long sequences of writes") from None
+    st = hypothesis.strategies
+    steps = st.builds(
+        Step,
+        method=st.sampled_from(["append"] * 4 + ["compact", "restore", "set_hard_state"]),
+        place=st.just(-1) | st.integers(-8, 8),
+        count=st.integers(1, 5) | st.integers(1, 40),
+        size=st.sampled_from(_SIZES),
+        then=st.sampled_from([Then.GO_ON, *Then]),
+    )
+
+    @hypothesis.settings(
+        max_examples=examples,
+        derandomize=True,
+        deadline=None,
+        report_multiple_bugs=False,
+        suppress_health_check=list(hypothesis.HealthCheck),
+    )
+    # Hypothesis prefers short lists. A list of lists is long, and can still shrink to one step.
+    @hypothesis.given(st.lists(st.lists(steps, min_size=1), min_size=1))
+    def holds_what_was_written(parts: list[list[Step]]) -> None:
+        *first, last = [step for part in parts for step in part][:_MOST_STEPS]
+        play(open_storage, folder, [*first, replace(last, then=Then.KILL)])
+
+    holds_what_was_written()
+
+
+def play(open_storage: Open, folder: Path, steps: Sequence[Step]) -> None:
+    """Write to an empty storage, and compare it with one in memory. An error lists the writes."""
+    fill(folder, {})
+    expected = MemoryStorage()
+    done: list[Write | Then] = []
+
+    def write(storage: WritableStorage, made: Write) -> None:
+        done.append(made)
+        method, arguments = made
+        getattr(expected, method)(*arguments)
+        getattr(storage, method)(*arguments)
+        storage.sync()
+
+    try:
+        with ExitStack() as opened:
+            storage = opened.enter_context(open_storage(folder))
+            write(storage, _START)
+            for term, step in enumerate(steps, 1):
+                write(storage, step.write(expected, term))
+                _compare(storage, expected)
+                if step.then is not Then.GO_ON:
+                    done.append(step.then)
+                    _end(opened, folder, step.then)
+                    storage = opened.enter_context(open_storage(folder))
+                    _compare(storage, expected)
+    except Exception as error:
+        error.add_note("\n  ".join(["after these steps:", *map(_described, done)]))
+        raise
+
+
+def _end(opened: ExitStack, folder: Path, how: Then) -> None:
+    synced = contents(folder) if how is Then.KILL else None
+    opened.close()
+    if synced is not None and contents(folder) != synced:
+        fill(folder, synced)  # a killed process cannot tidy up
+
+
+def _compare(storage: Storage, expected: Storage) -> None:
+    found, wanted = state(storage), state(expected)
+    assert found == wanted, f"the storage holds\n  {found}\nbut must hold\n  {wanted}"
+    first, last = expected.first_index(), expected.last_index()
+    if first < last:  # `state` reads entries one by one
+        run, right = storage.entries(first, last), expected.entries(first, last)
+        assert _listed(run) == _listed(right), f"entries({first}, {last}) is {run}, not {right}"
+
+
+def _listed(run: Entries) -> Entries:
+    """A storage may return its columns as other sequences than lists."""
+    return Entries(run.first_index, list(run.terms), list(run.commands))
+
+
+def _described(step: Write | Then) -> str:
+    if isinstance(step, Then):
+        return step.value
+    method, arguments = step
+    return f"{method}({', '.join(map(repr, arguments))}), sync()"
