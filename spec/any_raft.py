@@ -78,3 +78,19 @@ class AnyRaft(DeployedRaft):
         require(self.voted_for[n] is None)
         self.voted_for[n] = n
         self.votes_granted[n] |= {n}
+
+    @action("{n} learns that entry {m.prev_log_index} is committed")
+    def learn_commit(self, n: Node, m: AppendEntries) -> None:
+        """Node n learns that an entry of its log is committed, otherwise than by handling m.
+
+        The news may come with a vote request, the answer to a read, or from its own disk. It always
+        began at a leader, so m stands for it: m names the entry, and says that it is committed.
+        """
+        require(m in self.append_requests)
+        require(self.role[n] != Role.LEADER)
+        # The leader of the node's term may lack what a later leader has committed, and delete it.
+        require(m.term <= self.current_term[n])
+        require(self.commit_index[n] < m.prev_log_index)
+        require(m.prev_log_index <= m.leader_commit)
+        require(self.follows_on(n, m))
+        self.commit_index[n] = m.prev_log_index

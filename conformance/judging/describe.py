@@ -19,6 +19,8 @@ _ADDRESS = ("sender", "receiver")
 _OF_PAXOS = ("ballot", "first_slot", "last_slot", "value", "commit_index")
 _SHORT = ("term", "entries", "leader_commit", "snapshot", "success", "vote_granted", "pre_vote", "read_round", *_OF_PAXOS)
 """The fields of a short description, where they have a value."""
+_OF_USERS = "own"
+"""The contents of a user's message that Figure 2 does not have. Nothing else tells these apart."""
 
 
 def describe_event(event: events.Event, *, short: bool = False) -> str:
@@ -60,7 +62,7 @@ def describe_message(m: Any, *, short: bool = False) -> str:
     """A message with its sender and its fields; `short` keeps the few that tell most."""
     shown = [f.name for f in fields(m) if f.name not in _ADDRESS]
     if short:
-        shown = [name for name in shown if name in _SHORT and (getattr(m, name) or name in ("success", "vote_granted", "value"))]
+        shown = [name for name in shown if name in (*_SHORT, _OF_USERS) and (getattr(m, name) or name in ("success", "vote_granted", "value"))]
     values = ", ".join(f"{name}={_value(getattr(m, name))}" for name in shown)
     return f"{type(m).__name__}({values}) from n{m.sender}"
 

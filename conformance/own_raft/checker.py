@@ -12,13 +12,13 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from conformance.judging.describe import describe_event
+from conformance.judging.describe import describe_event, describe_message
 from conformance.judging.safety import MONITORED, NodeFacts, Safety
 from conformance.judging.violation import RefinementViolation
-from conformance.own_raft.host import Host
+from conformance.own_raft.host import Host, Sent
 from impl.host import events
 from model_check.traces.ionian.checker import TraceChecker
-from model_check.traces.ionian.lines import Line, Message, Shown, ShownEntry
+from model_check.traces.ionian.lines import Line, Shown, ShownEntry
 from model_check.traces.ionian.reasons import APPENDS
 from model_check.traces.raft_rules import COMMIT_RISES, LOG_FROM_LEADER
 from model_check.traces.reasons import Reason, commit_falls
@@ -60,17 +60,18 @@ class Checker:
         if log == self._logs[event.host]:
             log = self._logs[event.host]
         shown = host.state(log)
-        sent = [m.shown for m in host.sent if m.shown is not None]
-        leaves = [m for m in sent if m.kind in APPENDS and (shown.role, shown.term) != ("leader", m.term)]
+        leaves = [m for m in host.sent if _is_of_a_former_leader(m, shown)]
         try:
             # A leader that steps down may have sent AppendEntries before.
             self._send(host, leaves)
             self._take(event, host, shown, log)
-            self._send(host, [m for m in sent if m not in leaves])
+            self._send(host, [m for m in host.sent if m not in leaves])
         except TraceMismatch as mismatch:
             self.run.back(mark)
             state = ", ".join(f"{name} {value}" for name, value in self.steps.describe(host.position))
-            reason = Reason(re.sub(r"\bline\b", "event", mismatch.why), mismatch.rule)
+            # A trace says what is on the disk. Here, only the node's attributes were seen.
+            why = mismatch.why.replace("its disk held", "before the crash it had")
+            reason = Reason(re.sub(r"\bline\b", "event", why), mismatch.rule)
             changes = [f"{host.name} before: {state}"]
             raise RefinementViolation(self.events, describe_event(event), changes, reason=reason) from None
         self._logs[event.host], self._commits[event.host] = log, shown.commit_index
@@ -106,7 +107,19 @@ class Checker:
             why = f"{host.name}'s entry {index + 1} must be {self.steps.shown_entry(wanted[index])}, not {log[index]}"
             raise TraceMismatch("", "", why, rule=LOG_FROM_LEADER)
 
-    def _send(self, host: Host, sent: list[Message]) -> None:
-        """Check messages that the node returned."""
+    def _send(self, host: Host, sent: list[Sent]) -> None:
+        """Check messages that the node returned. No event of the run shows them, so a reason does."""
         for m in sent:
-            self.trace.take(Line(self.events, self.events, "send", host.position, None, m, ()))
+            if m.shown is None:
+                continue
+            try:
+                self.trace.take(Line(self.events, self.events, "send", host.position, None, m.shown, ()))
+            except TraceMismatch as mismatch:
+                why = f"{mismatch.why}. The message is {describe_message(m)} to n{m.receiver}"
+                raise TraceMismatch("", "", why, rule=mismatch.rule) from None
+
+
+def _is_of_a_former_leader(m: Sent, sender: Shown) -> bool:
+    if m.shown is None or m.shown.kind not in APPENDS:
+        return False
+    return (sender.role, sender.term) != ("leader", m.shown.term)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pickle
 import random
+import reprlib
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, make_dataclass
 from types import SimpleNamespace
@@ -34,8 +35,23 @@ class Sent:
     data: bytes
 
 
+class _Contents:
+    """What a message of the kind `other` carries, abridged when a report shows it."""
+
+    def __init__(self, data: bytes) -> None:
+        self._data = data
+
+    def __repr__(self) -> str:
+        message = pickle.loads(self._data)
+        rest = {name: value for name, value in message.items() if name not in ("kind", "from", "to")}
+        abridged = reprlib.Repr()
+        abridged.maxother = abridged.maxstring = 60
+        abridged.maxdict = 8
+        return abridged.repr(rest["own"] if rest.keys() == {"own"} else rest)
+
+
 _KINDS: Final[dict[str, type[Any]]] = {
-    OTHER: make_dataclass(OTHER, ["sender", "receiver"], bases=(Sent,), eq=False),
+    OTHER: make_dataclass(OTHER, ["sender", "receiver", "own"], bases=(Sent,), eq=False),
     **{kind: make_dataclass(kind, ["sender", "receiver", "term", *fields], bases=(Sent,), eq=False) for kind, fields in MESSAGES.items()},
 }
 
@@ -181,7 +197,8 @@ class Host(host.Host):
         found = {name: value for name, value in m.items() if name != "own"}
         try:
             if found.get("kind") == OTHER:
-                sent: Sent = _KINDS[OTHER](self.position + 1, self._decoder.node(0, found, "to") + 1)
+                receiver = self._decoder.node(0, found, "to") + 1
+                sent: Sent = _KINDS[OTHER](self.position + 1, receiver, _Contents(pickle.dumps(m)))
             else:
                 shown = self._decoder.message(0, found)
                 fields = dict(zip(MESSAGES[shown.kind], shown.said, strict=True))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conformance.making.situations import SITUATIONS as OF_LOGS
+from conformance.making import situations
 from conformance.making.situations import elect_among, propose_many, reboot, rest, talk
 from conformance.own_raft.cluster import Cluster
 
@@ -18,6 +18,14 @@ def lead(c: Cluster, leader: int, group: list[int]) -> None:
         talk(c, group, 2)
 
 
+def _depose(c: Cluster, leader: int, group: list[int]) -> None:
+    """A leader restarts. In a run without crashes, the others elect a new one, if they are enough."""
+    reboot(c, leader)
+    others = [n for n in group if n != leader]
+    if c.role(leader) == "leader" and 2 * len(others) > len(c.hosts):
+        lead(c, elect_among(c, others), group)
+
+
 def many_refusals_at_once(c: Cluster, leader: int, other: int) -> None:
     """A leader is cut off and appends many entries. Later its refusals arrive together, so the next AppendEntries covers only entries before these."""
     majority = rest(c, leader)
@@ -28,7 +36,7 @@ def many_refusals_at_once(c: Cluster, leader: int, other: int) -> None:
         successor = elect_among(c, majority, other)
         propose_many(c, successor, _MANY)
         lead(c, successor, majority)
-        reboot(c, successor)
+        _depose(c, successor, majority)
     successor = elect_among(c, majority, other)
     c.propose(successor)
     lead(c, successor, majority)
@@ -64,5 +72,14 @@ def acknowledgement_of_replaced_entries(c: Cluster, leader: int, other: int) -> 
     c.deliver_all(other, leader)
 
 
-SITUATIONS = (*OF_LOGS, many_refusals_at_once, acknowledgement_of_replaced_entries)
+_IMPOSSIBLE = (
+    situations.read_kept_over_a_loss_of_leadership,
+    situations.overlapping_reads,
+    situations.crash_within_a_write,
+    situations.slow_disk_at_the_leader,
+)
+"""A user's node gets no reads, and each of its events ends with its write."""
+_OF_LOGS = [situation for situation in situations.SITUATIONS if situation not in _IMPOSSIBLE]
+
+SITUATIONS = (*_OF_LOGS, many_refusals_at_once, acknowledgement_of_replaced_entries)
 """All situations of a user's Raft."""

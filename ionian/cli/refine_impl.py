@@ -137,6 +137,7 @@ def _gaps(campaign: Campaign) -> list[str]:
         *([f"progress in {counted(undecided, 'run')} with too many messages"] if (undecided := campaign.covered[UNDECIDED]) else []),
         *campaign.checks_off,
         *(["clocks beyond max_drift", "lost disks"] if campaign.subject.draw_features else []),
+        *(["reads", "crashes within a write"] if campaign.subject.make_node else []),
         *([] if campaign.subject.proof else ["a proof of this spec"]),
         "malformed messages",
         "real networks, disks and threads",

@@ -94,7 +94,10 @@ OFTEN: Final = {
     COMMIT_RISES: "the follower adopts leaderCommit although it is lower than its own",
     CANDIDATE_VOTES: "a candidate keeps its role when it votes for another node in a later term",
     LEADER_SENDS: "another thread changes the term while the leader appends or sends",
-    ENTRIES_FROM_LOG: "one thread reads the log while another one changes it",
+    ENTRIES_FROM_LOG: (
+        "the message is built in parts: entries join a queued message that they do not follow, "
+        "or the log changes while it is read"
+    ),
     CHANGE_AFTER_COMMIT: "the leader does not note that a change is under way",
 }
 """How implementations break a rule. Each of these mistakes was found in a Raft that people can install."""

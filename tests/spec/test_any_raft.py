@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 from collections import Counter
+from dataclasses import replace
 from inspect import signature
 
 import pytest
@@ -12,7 +13,7 @@ from model_check.behaviour.run import Run
 from model_check.explore.check import check
 from spec.any_raft import AnyRaft
 from spec.language import Scope, Window, action, require
-from spec.raft import AppendEntries, Node, RequestVote, Role, VoteReply
+from spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role, VoteReply
 from spec.replicated_log import Entry, Index, Term, Value
 from tests.model_check.violations import violations
 
@@ -93,3 +94,30 @@ def test_a_node_may_delete_an_entry_that_the_leader_has_not() -> None:
     assert not run.peek("log", A)
     assert not violations(run, mark)
     assert not run.take("drop_conflict", B, request), "a leader deletes nothing"
+
+
+def test_a_node_learns_of_a_commit_only_in_that_term_or_later() -> None:
+    """A commits an entry of term 1 in term 2. C holds it, and is still in term 1."""
+    run = Run(AnyRaft(Scope(node=3, term=3, index=3, value=2)))
+    old, new = Entry(Term(1), X), Entry(Term(2), Y)
+    _elect(run, A, B, 1, 0, 0)
+    assert run.take("client_request", A, X)
+    assert run.take("send_any_entries", A, Index(0), Index(1), Index(0))
+    first = AppendEntries(Term(1), A, Index(0), Term(0), Window(Index, 0, (old,)), Index(0))
+    assert run.take("handle_append_entries", C, first)
+    assert run.take("abdicate", A)
+    _elect(run, A, B, 2, 1, 1)
+    assert run.take("client_request", A, Y)
+    assert run.take("send_any_entries", A, Index(0), Index(2), Index(0))
+    both = replace(first, term=Term(2), entries=Window(Index, 0, (old, new)))
+    assert run.take("handle_append_entries", B, both)
+    assert run.take("handle_append_reply", A, AppendReply(Term(2), B, True, Index(2)))
+    assert run.take("advance_commit", A, Index(2))
+    assert run.take("send_any_entries", A, Index(1), Index(1), Index(1))
+    news = AppendEntries(Term(2), A, Index(1), Term(1), Window(Index, 1, ()), Index(1))
+    assert not run.take("learn_commit", C, news)
+    assert run.take("adopt_term", C, Term(2))
+    mark = run.mark()
+    assert run.take("learn_commit", C, news)
+    assert run.peek("commit_index", C) == 1
+    assert not violations(run, mark)

@@ -38,6 +38,7 @@ reopen the choice.
 Also in this folder:
 
 - `lines.py`: the header and the fields of a line.
+- `commit_news.py`: commits that a node learns of without an AppendEntries that covers them.
 - `roles.py`: the steps to a term and a role.
 - `pending_lines.py`: lines that wait for a disk write.
 - `reasons.py`, `messages.py`: why a line or a message is invalid.

@@ -14,6 +14,7 @@ from typing import Any
 
 from model_check.traces.ionian.after_mismatch import deliver, take_as_given
 from model_check.traces.ionian.before_the_trace import Past
+from model_check.traces.ionian.commit_news import VOTE_KINDS
 from model_check.traces.ionian.given_disks import GivenDisk, impossible
 from model_check.traces.ionian.late_messages import Leadership
 from model_check.traces.ionian.lines import Header, Line, Message
@@ -233,8 +234,16 @@ class TraceChecker:
         is_repeated = m in self._sent_at and m.kind != "install_snapshot" and self.steps.sent[m] is not None
         if not is_repeated:
             self._check_new(line, m)
+        if m.kind in VOTE_KINDS:
+            self._note_commit_index(m)
         if not self.header.writes_logged:
             self.unlogged[m.target].append(m)
+
+    def _note_commit_index(self, m: Message) -> None:
+        """A message may carry its sender's commit index, although no line shows that field."""
+        pending, known = self.pending[m.source].lines, self.steps.news.known_to_sender
+        shown = pending[-1].shown if pending else self.steps.last_shown[m.source]
+        known[m] = max(known.get(m, 0), shown.commit_index)
 
     def _check_new(self, line: Line, m: Message) -> None:
         """Check a message that is not in the spec's network for certain."""
@@ -304,8 +313,8 @@ class TraceChecker:
 
     def _check_reply(self, m: Message) -> None:
         """Raise TraceMismatch if a node replies without a request. Most replies in the spec have no receiver, so the spec cannot check this."""
-        # A success goes to the leader of its term, a failure to the sender of any request.
-        term = m.term if m.said[0] else 0
+        # A promise goes to the leader of its term, a mere term to the sender of any request.
+        term = 0 if self.steps.spoken(m) is None else m.term
         kinds = APPENDS if m.kind == "append_reply" else ("request_vote",)
         if not any((kind, m.source, m.target, term) in self._heard for kind in kinds):
             of_term = f" of term {term}" if term else ""

@@ -102,6 +102,7 @@ class Restart:
         """Take the steps of a crash that left part of a request's entries, or a whole snapshot, on the disk."""
         run, n, shown = self.steps.run, self.node, self.shown
         covered = shown.snapshot_index or 0
+        known = run.peek("commit_index", n)
         if request is not None and request.prev_log_index == 0 and covered == request.entries.last > run.peek("snapshot_index", n):
             self.steps.take("restore_in_silence", n, request)
         elif run.peek("snapshot_index", n) < covered:
@@ -113,12 +114,15 @@ class Restart:
         if run.peek("role", n) is Role.LEADER and shown.last_log_index < len(run.peek("log", n)):
             self.steps.take("lose_unwritten", n, Index(shown.last_log_index))
         self._find_vote(shown)
-        known = run.peek("commit_index", n)
-        stored = covered < shown.commit_index <= known and run.take("restart_with_commit_index", n, known)
-        if not stored and (run.peek("role", n) is not Role.FOLLOWER or known > 0):
+        left = run.peek("commit_index", n)
+        stored = covered < shown.commit_index <= left and run.take("restart_with_commit_index", n, left)
+        if not stored and (run.peek("role", n) is not Role.FOLLOWER or left > 0):
             self.steps.take("restart", n)
         if run.peek("commit_index", n) < run.peek("snapshot_index", n):
             self.steps.take("recall_snapshot", n)
+        # The steps for a torn write forget the commit index, but the disk may have held it.
+        if run.peek("commit_index", n) < shown.commit_index <= known:
+            self.steps.news.learn(run, n, shown.commit_index)
         field = self.steps.wrong_field(n, shown)
         if field is not None:
             raise self._comes_up_with_another(field, known)
@@ -134,6 +138,9 @@ class Restart:
         why = f"{self.steps.name(self.line.node)} comes up with {field} {short(seen)}, but its disk held {field} {short(held)}"
         if field == "commit_index" and seen > known_commit:
             why = f"{self.steps.name(self.line.node)} must not come up with commit_index {seen}: it had learned of commits only up to entry {known_commit}"
+        elif field == "commit_index" and seen > self.shown.last_log_index:
+            name, last = self.steps.name(self.line.node), self.shown.last_log_index
+            why = f"{name} must not come up with commit_index {seen}: its log ends at entry {last}"
         return TraceMismatch("restart", f"{field} == {short(held)}", why, rule="" if field == "commit_index" else NAMED["votes and terms survive a restart"])
 
     def _find_vote(self, shown: Shown) -> None:

@@ -11,6 +11,7 @@ from typing import Any
 
 from model_check.behaviour.refusal import false_helpers
 from model_check.behaviour.run import Run
+from model_check.traces.ionian.commit_news import Commit, CommitNews
 from model_check.traces.ionian.given_disks import GivenDisk, common_length
 from model_check.traces.ionian.late_messages import Leadership
 from model_check.traces.ionian.lines import LIMIT, Configuration, Header, Line, Message, Shown, ShownEntry
@@ -40,7 +41,7 @@ HANDLERS = {
 REPLY_KINDS = ("vote_reply", "append_reply")
 
 Said = RequestVote | VoteReply | AppendEntries | AppendReply | None
-"""A message of the spec; None for a refused vote, which the spec does not model."""
+"""A message of the spec; None for a reply that says only a term."""
 
 
 class Steps:
@@ -64,6 +65,7 @@ class Steps:
         self.idle: list[set[Message]] = [set() for _ in header.nodes]
         """The messages that each node has handled in its present state. To handle one again adds nothing."""
         self.members = Members(header)
+        self.news = CommitNews()
         self._acting = self.nodes[0]
         """The node whose step is taken. With `commit_quorum`, its role says what a quorum is."""
         self._values: dict[str | Configuration, Value] = {}
@@ -95,7 +97,9 @@ class Steps:
                 for p in given.keys() - {node}:
                     self.run.assign("match_index", (n, self.nodes[p]), Index(common_length(disk.log, given[p].log)))
                 self.run.assign("counted", n, Index(self._counted_before(node, given)))
-        most = max(given.values(), key=lambda disk: disk.committed)
+        holder, most = max(given.items(), key=lambda item: item[1].committed)
+        for index, (term, _) in enumerate(most.log[: most.committed], 1):
+            self.news.commits[term] = Commit(self.nodes[holder], index)  # the leaders are unknown
         committed = Seq(Index, 0, tuple(map(self.entry, most.log[: most.committed])))
         variables = dict(self.run.state.items(), committed=committed, commit_terms=Seq(Index, 0, tuple(entry.term for entry in committed)))
         self.run = Run(self.run.protocol, State(tuple(variables), tuple(variables.values())))
@@ -135,14 +139,17 @@ class Steps:
         return Entry(Term(term), self._values[command])
 
     def spoken(self, m: Message) -> Said:
-        """The spec's message. None for a refusal, which says nothing but a term, and for a snapshot, whose entries no line shows."""
+        """The spec's message. None for a snapshot, whose entries no line shows.
+
+        It is None for a refusal, too, and for a success up to index 0: these say nothing but a term.
+        """
         n, peer, term = self.nodes[m.source], self.nodes[m.target], Term(m.term)
         match m.kind, m.said:
             case "request_vote", (last_index, last_term):
                 return RequestVote(term, n, Index(last_index), Term(last_term))
             case "vote_reply", (True,):
                 return VoteReply(term, n, peer, True)
-            case "append_reply", (True, match_index):
+            case "append_reply", (True, match_index) if match_index > 0:
                 return AppendReply(term, n, True, Index(match_index))
             case "append_entries", (prev, prev_term, entries, commit):
                 return AppendEntries(term, n, Index(prev), Term(prev_term), Window(Index, prev, tuple(map(self.entry, entries))), Index(commit))
@@ -270,6 +277,7 @@ class Steps:
         self.last_shown[node] = shown
         if shown.role == "leader":
             self.led[node][shown.term] = self.holdings(self.nodes[node])
+            self.news.commits[shown.term] = Commit(self.nodes[node], shown.commit_index)
 
     def holdings(self, n: Node) -> Leadership:
         """The log of a node, and how much of it the node knows to be committed."""
@@ -354,6 +362,8 @@ class Steps:
         goal = shown.commit_index
         if run.peek("role", n) is Role.LEADER and not self._commit(n, goal):
             raise self.mismatch("advance_commit", n, Index(goal))
+        if run.peek("commit_index", n) < goal and self.news.has_reached(run, line, self.sent.values()):
+            self.news.learn(run, n, goal)
         if shown.snapshot_index is not None and run.peek("snapshot_index", n) < shown.snapshot_index:
             self.take("compact", n, Index(shown.snapshot_index))
         field = self.wrong_field(n, shown, self.last_shown[line.node].commit_index)

@@ -70,6 +70,42 @@ class BeginsHeartbeatsAtZero(Node):
         return m if m["entries"] else m | {"prev_log_index": 0, "prev_log_term": 0}
 
 
+class CommitsByVote(Node):
+    """As raft-rs: vote requests and their replies carry the sender's last committed entry."""
+
+    def message(self, kind, to, **fields):
+        return super().message(kind, to, **fields, own=(self.commit_index, self.term_at(self.commit_index)))
+
+    def receive(self, message):
+        index, term = message["own"]
+        sent = super().receive(message)
+        holds = index <= len(self.log) and self.term_at(index) == term
+        if "vote" in message["kind"] and self.role != "leader" and holds:
+            self.commit_index = max(self.commit_index, index)
+        return sent
+
+
+class CommitsByHeartbeat(Node):
+    """As raft-rs: a heartbeat has only a commit index, and an old leader gets a success."""
+
+    def tick(self):
+        sent = super().tick()
+        return sent + [self.heartbeat(peer) for peer in self.peers if self.role == "leader"]
+
+    def heartbeat(self, peer):
+        commit = min(self.commit_index, self.match_index[peer])
+        fields = {"prev_log_index": 0, "prev_log_term": 0, "entries": [], "leader_commit": commit}
+        return self.message("append_entries", peer, **fields, own="heartbeat")
+
+    def on_append_entries(self, leader, m):
+        reply = super().on_append_entries(leader, m)
+        if m["term"] < self.term:
+            return reply | {"success": True}
+        if "own" in m:
+            self.commit_index = max(self.commit_index, m["leader_commit"])
+        return reply
+
+
 class LimitsLeaderCommit(Node):
     def append_entries(self, peer):
         m = super().append_entries(peer)
@@ -109,6 +145,8 @@ class BeginsWithAnEmptyCommand(Node):
 
 
 CORRECT = (
+    CommitsByVote,
+    CommitsByHeartbeat,
     ForgetsMatchIndex,
     SendsBeforeItCommits,
     CommitsAtTheNextTick,

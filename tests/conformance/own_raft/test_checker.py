@@ -10,6 +10,7 @@ from conformance.making.runs import UNDECIDED
 from conformance.making.situations import pass_time
 from conformance.own_raft import Cluster
 from conformance.own_raft.runs import runs_of
+from ionian.cli.main import run
 from model_check.behaviour.run import Run
 from tests.conformance.own_raft.changed_rafts import (
     CORRECT,
@@ -18,7 +19,10 @@ from tests.conformance.own_raft.changed_rafts import (
     RARE,
     AcknowledgesLess,
     AnswersEachReplyTwice,
+    CommitsByHeartbeat,
+    CommitsByVote,
     DeletesTheConflictWhenItRefuses,
+    DoesNotSaveItsVote,
     NeedsAllCopies,
     SendsBeforeItCommits,
     reference,
@@ -98,7 +102,34 @@ def test_the_properties_of_raft_hold_with_what_only_other_rafts_do() -> None:
                 cluster.links = {link: [] for link in cluster.links}
             else:
                 cluster.calm()
-        run: Run = cluster.checker.run
-        taken |= {step.action for step in run.steps}
-        assert not violations(run, run.mark())
+        followed: Run = cluster.checker.run
+        taken |= {step.action for step in followed.steps}
+        assert not violations(followed, followed.mark())
     assert {"send_any_entries", "acknowledge_less"} <= taken
+
+
+def test_a_vote_that_was_never_stored_is_not_said_to_be_on_the_disk() -> None:
+    c = Cluster(3, make_node=reference(DoesNotSaveItsVote))
+    while c.role(1) == "follower":
+        c.tick(1)
+    c.crash(1)
+    with pytest.raises(RefinementViolation) as refused:
+        c.restart(1)
+    why = "n1 comes up with voted_for null, but before the crash it had voted_for n1"
+    assert refused.value.reason.why == why
+
+
+def test_conforms_counts_nothing_that_is_not_checked(capsys) -> None:
+    assert run(["refine", "impl", f"{EXAMPLE}:Node", "--seed", "0", "--nodes", "2", "--stats"]) == 0
+    found = " ".join(capsys.readouterr().out.split())
+    situations = found.rpartition("situations:")[2].partition("steps of the spec:")[0]
+    assert "many commands" in situations
+    assert not [word for word in ("read", "write", "disk") if word in situations]
+    assert "reads; crashes within a write" in found.partition("not covered:")[2]
+
+
+@pytest.mark.parametrize("variant", [CommitsByVote, CommitsByHeartbeat])
+def test_the_habits_of_raft_rs_need_their_step(variant: type) -> None:
+    outcome = runs_of(reference(variant)).chaos(1, 3)
+    assert outcome.failure is None
+    assert outcome.covered["learn_commit"]

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from conformance.judging.describe import describe_message
 from conformance.own_raft import Cluster
 from conformance.own_raft.node import Disk
 from ionian.cli.main import run
@@ -109,3 +110,25 @@ def test_a_cluster_without_crashes(tmp_path: Path) -> None:
     c = Cluster(nodes=2, make_node=f"{tmp_path / 'plain.py'}:Node", crashes=False)
     c.crash(1)
     assert c.hosts[1].node is not None
+
+
+def report(folder: Path, text: str, capsys: pytest.CaptureFixture[str]) -> str:
+    (folder / "raft.py").write_text(text)
+    run(["refine", "impl", f"{folder / 'raft.py'}:Node", "--seed", "0", "--nodes", "3"])
+    return " ".join(capsys.readouterr().out.split())
+
+
+def test_messages_outside_figure_2_are_told_apart(tmp_path: Path, capsys) -> None:
+    sends = "[{'kind': 'other', 'to': 'n2', 'own': own} for own in ('pre-vote', 'x' * 500)]"
+    text = _with(f"    def tick(self): return {sends}")
+    text = text.replace("def receive(self, message): return []", "def receive(self, m): 1 / 0")
+    assert "n2 receives other(own='pre-vote') from" in report(tmp_path, text, capsys)
+    c = Cluster(nodes=2, make_node=f"{tmp_path / 'raft.py'}:Node")
+    c.tick(1)
+    assert len(describe_message(c.links[1, 2][1])) < 100
+
+
+def test_a_wrong_message_is_shown(tmp_path: Path, capsys) -> None:
+    text = _with(f"    def tick(self): return [{REQUEST}] if self.name == 'n1' else []")
+    shown = "request_vote(term=1, last_log_index=0, last_log_term=0) from n1 to n2"
+    assert f"The message is {shown}." in report(tmp_path, text, capsys)

@@ -89,6 +89,41 @@ TWINS: dict[str, tuple[dict[str, str], int, str]] = {
         16,
         "b must not send this vote_reply to c yet: b's lines from 14 on are not on its disk",
     ),
+    "raft-rs-commit-by-vote": (
+        {
+            '"entries": [], "leader_commit": 1': '"entries": [], "leader_commit": 0',
+            '"commit_index": 1, "message": {"from": "a"': '"commit_index": 0, "message": {"from": "a"',
+            '"commit_index": 1}': '"commit_index": 0}',
+        },
+        27,
+        "b must not set commit_index to 1: it has learned of commits only up to entry 0",
+    ),
+    "raft-rs-commit-by-read": (
+        {'"leader_commit": 1': '"leader_commit": 0'},
+        21,
+        "b must not set commit_index to 1: it has learned of commits only up to entry 0",
+    ),
+    "raft-rs-heartbeat-commit": (
+        {'0, "entries": [], "leader_commit": 1': '0, "entries": [], "leader_commit": 0'},
+        19,
+        "b must not set commit_index to 1: this append_entries has leader_commit 0 "
+        "and covers the log up to entry 0",
+    ),
+    "raft-rs-success-to-old-leader": (
+        {'"success": true, "match_index": 0': '"success": true, "match_index": 1'},
+        17,
+        "b must not send append_reply to a: "
+        "it has received no append_entries or install_snapshot of term 2 from a",
+    ),
+    "raft-rs-stored-commit-lost-write": (
+        {
+            '"follower", "last_log_index": 1, "last_log_term": 1, "commit_index": 1}': (
+                '"follower", "last_log_index": 2, "last_log_term": 1, "commit_index": 2}'
+            )
+        },
+        25,
+        "a must not come up with commit_index 2: it had learned of commits only up to entry 1",
+    ),
 }
 """For each trace: what is replaced in the faulty twin, the line at which the twin is invalid, and why."""
 
@@ -323,3 +358,74 @@ def delayed(lines: list[str], draw: random.Random) -> list[str]:
 @pytest.mark.parametrize("seed", [0, 1, 5])
 def test_the_verdict_does_not_depend_on_when_messages_leave(seed: int, tmp_path: Path) -> None:
     assert not checked(delayed(simulated(seed, nodes=3 + 2 * (seed % 2)), random.Random(seed)), tmp_path).invalid_line
+
+
+# --- Commits that a node hears of in other ways
+
+UNKNOWN = "must not set commit_index to 1"
+HEARTBEAT = call("c", [], commit=1)
+C_HOLDS = [*REPLICATION, send(TO_C), receive(TO_C, term=1, **X)]
+
+
+def test_a_heartbeat_commits_only_what_its_receiver_has_acknowledged(tmp_path: Path) -> None:
+    commits = [send(HEARTBEAT), receive(HEARTBEAT, term=1, **X, commit_index=1)]
+    assert not why([*C_HOLDS, *commits], tmp_path)
+    # Node c has the same entry, but from the leader before.
+    asks = message("request_vote", "a", "b", 2, **X)
+    gets = message("vote_reply", "b", "a", 2, vote_granted=True)
+    again = {"term": 2, "voted_for": "a", **X, "commit_index": 1}
+    later = call("c", [], commit=1, term=2)
+    lines = [
+        *C_HOLDS,
+        step("a", **again, role="candidate"),
+        send(asks),
+        receive(asks, term=2, voted_for="a", **X),
+        send(gets),
+        receive(gets, **again, role="leader"),
+        send(later),
+    ]
+    assert not why([*lines, receive(later, term=2, **X)], tmp_path)
+    assert UNKNOWN in why([*lines, receive(later, term=2, **X, commit_index=1)], tmp_path)
+
+
+def test_a_node_learns_only_of_entries_that_it_holds(tmp_path: Path) -> None:
+    assert not why([*C_HOLDS, send(HEARTBEAT), step("c", term=1, **X, commit_index=1)], tmp_path)
+    assert UNKNOWN in why([*REPLICATION, send(HEARTBEAT), step("c", term=1, commit_index=1)], tmp_path)
+
+
+def test_a_node_does_not_take_its_own_entry_for_the_committed_one(tmp_path: Path) -> None:
+    """Node a has an entry of term 1 where c commits one of term 2."""
+    asks = message("request_vote", "c", "b", 2, last_log_index=0, last_log_term=0)
+    z = {"last_log_index": 1, "last_log_term": 2}
+    leads = {"term": 2, "voted_for": "c", "role": "leader", **z}
+    empty = {"prev_log_index": 0, "prev_log_term": 0}
+    copies = message("append_entries", "c", "b", 2, **empty, entries=[[2, "z"]], leader_commit=0)
+    has = message("append_reply", "b", "c", 2, success=True, match_index=1)
+    lines = [
+        *ELECTION,
+        step("a", **LEADS, **X, entries=[[1, "x"]]),
+        step("c", term=1),
+        step("c", term=2, voted_for="c", role="candidate"),
+        send(asks),
+        receive(asks, term=2, voted_for="c"),
+        send(C_GETS),
+        receive(C_GETS, **leads, entries=[[2, "z"]]),
+        send(copies),
+        receive(copies, term=2, voted_for="c", **z),
+        send(has),
+        receive(has, **leads, commit_index=1),
+        send(copies | {"leader_commit": 1}),
+    ]
+    assert not why([*lines, step("b", term=2, voted_for="c", **z, commit_index=1)], tmp_path)
+    assert UNKNOWN in why([*lines, step("a", term=2, **X, commit_index=1)], tmp_path)
+
+
+def test_a_stored_commit_index_survives_every_torn_write(tmp_path: Path) -> None:
+    """The crash leaves a vote, or the first entry of two."""
+    tells, more = call("b", [], commit=1, prev=1), call("b", [[1, "y"], [1, "z"]], commit=1, prev=1)
+    knows = [*REPLICATION, send(tells), receive(tells, **FOLLOWS, **X, commit_index=1)]
+    assert not why([*knows, start("b", term=2, voted_for="b", **X, commit_index=1)], tmp_path)
+    three = {"last_log_index": 3, "last_log_term": 1, "commit_index": 1}
+    appends = step("a", **LEADS, **three, entries=[[1, "y"], [1, "z"]])
+    torn = start("b", **FOLLOWS, **three | {"last_log_index": 2})
+    assert not why([*knows, appends, send(more), torn], tmp_path)

@@ -31,6 +31,7 @@ INVALID = {
     "recorded/other-rafts/small/commit-not-clamped": (21, "a must not set commit_index to 1: this append_entries has leader_commit 1"),
     "recorded/other-rafts/small/log-cut-where-it-agreed": (15, "b must not delete entry 1: this append_entries does not conflict with it"),
     "recorded/other-rafts/small/term-goes-back": (12, "b's term must not fall from 2 to 1"),
+    "wild/raft-rs": (59, "a must not send entry 5: its log ends at entry 3"),
     "wild/zmq-raft": (262, "b must not delete entry 4: this append_entries does not conflict with it"),
     "wild/pysyncobj-0.3.11-commit-index-falls": (298, "b's commit_index must not fall from 96 to 94"),
     "wild/pysyncobj-0.3.11-commits-earlier-terms": (141, "c must not commit entry 5 yet: the entry is of term 2"),
