@@ -16,11 +16,11 @@ from model_check.behaviour.wording import abridged, listed
 
 _MOST_NAMED = 4
 _ADDRESS = ("sender", "receiver")
-_OF_PAXOS = ("ballot", "first_slot", "last_slot", "value", "commit_index")
-_SHORT = ("term", "entries", "leader_commit", "snapshot", "success", "vote_granted", "pre_vote", "read_round", *_OF_PAXOS)
+_OF_PAXOS = ("ballot", "first_slot", "last_slot", "commit_index")
+_SHORT = ("term", "entries", "leader_commit", "snapshot", "pre_vote", "read_round", *_OF_PAXOS)
 """The fields of a short description, where they have a value."""
-_OF_USERS = "own"
-"""The contents of a user's message that Figure 2 does not have. Nothing else tells these apart."""
+_ALWAYS = ("success", "vote_granted", "value", "own")
+"""It has these also without a value. Only `own` tells a user's messages of kind `other` apart."""
 
 
 def describe_event(event: events.Event, *, short: bool = False) -> str:
@@ -62,7 +62,7 @@ def describe_message(m: Any, *, short: bool = False) -> str:
     """A message with its sender and its fields; `short` keeps the few that tell most."""
     shown = [f.name for f in fields(m) if f.name not in _ADDRESS]
     if short:
-        shown = [name for name in shown if name in (*_SHORT, _OF_USERS) and (getattr(m, name) or name in ("success", "vote_granted", "value"))]
+        shown = [name for name in shown if name in _ALWAYS or (name in _SHORT and getattr(m, name))]
     values = ", ".join(f"{name}={_value(getattr(m, name))}" for name in shown)
     return f"{type(m).__name__}({values}) from n{m.sender}"
 

@@ -49,7 +49,7 @@ class Cluster:
     weights: ClassVar[Mapping[str, float]] = {"message": 50, "write": 27, "tick": 7, "propose": 8, "crash": 1.5, "partition": 0.7}
     """How often each kind of event happens in a random run: methods of Chaos, or of this class with a node as their argument."""
     has_roles: ClassVar[bool] = True
-    """Whether a node has a `role`. A node that lacks it is then an error, and no reason to check less."""
+    """Whether a node has a `role`. If one lacks it, that is an error and turns no check off."""
     hurried: ClassVar[bool] = False
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
@@ -84,7 +84,7 @@ class Cluster:
         return Play(type(self), len(self.hosts), self._seed, self._settings, list(self.moves))
 
     def limit(self, name: str, value: int) -> None:
-        """Change a limit that stands in the code, such as MAX_BATCH_ENTRIES or "1024", until `limits_restored` ends."""
+        """Change a limit in the code, given by its name or digits, until `limits_restored` ends."""
         self._note("limit", name, value)
         set_limit(self.package(), name, value)
 

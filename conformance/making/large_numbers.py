@@ -96,7 +96,9 @@ class _Source:
 
     def __init__(self, trees: Mapping[str, ast.Module]) -> None:
         self._nodes = [node for tree in trees.values() for node in ast.walk(tree)]
-        self._parents = {child: node for node in self._nodes for child in ast.iter_child_nodes(node)}
+        self._parents: dict[ast.AST, ast.AST] = {}
+        for node in self._nodes:
+            self._parents |= dict.fromkeys(ast.iter_child_nodes(node), node)
 
     def constants(self, node: ast.expr) -> list[str]:
         """The constants of a module or a class to which an expression is assigned."""

@@ -108,12 +108,13 @@ class Checker:
             raise TraceMismatch("", "", why, rule=LOG_FROM_LEADER)
 
     def _send(self, host: Host, sent: list[Sent]) -> None:
-        """Check messages that the node returned. No event of the run shows them, so a reason does."""
+        """Check messages that the node returned. No event shows them, so the reason does."""
         for m in sent:
             if m.shown is None:
                 continue
+            line = Line(self.events, self.events, "send", host.position, None, m.shown, ())
             try:
-                self.trace.take(Line(self.events, self.events, "send", host.position, None, m.shown, ()))
+                self.trace.take(line)
             except TraceMismatch as mismatch:
                 why = f"{mismatch.why}. The message is {describe_message(m)} to n{m.receiver}"
                 raise TraceMismatch("", "", why, rule=mismatch.rule) from None

@@ -43,7 +43,7 @@ class _Contents:
 
     def __repr__(self) -> str:
         message = pickle.loads(self._data)
-        rest = {name: value for name, value in message.items() if name not in ("kind", "from", "to")}
+        rest = {name: message[name] for name in message if name not in ("kind", "from", "to")}
         abridged = reprlib.Repr()
         abridged.maxother = abridged.maxstring = 60
         abridged.maxdict = 8
@@ -195,10 +195,11 @@ class Host(host.Host):
         if not isinstance(m, Mapping):
             raise self._wrong(method, f"must return a list of messages, each a dict; the list has {m!r:.80}")
         found = {name: value for name, value in m.items() if name != "own"}
+        data = pickle.dumps(m)
         try:
             if found.get("kind") == OTHER:
                 receiver = self._decoder.node(0, found, "to") + 1
-                sent: Sent = _KINDS[OTHER](self.position + 1, receiver, _Contents(pickle.dumps(m)))
+                sent: Sent = _KINDS[OTHER](self.position + 1, receiver, _Contents(data))
             else:
                 shown = self._decoder.message(0, found)
                 fields = dict(zip(MESSAGES[shown.kind], shown.said, strict=True))
@@ -209,7 +210,7 @@ class Host(host.Host):
                 sent.shown = shown
         except BadLine as bad:
             raise self._wrong(method, f"returned {found!r:.200}: {self._fault(bad)}") from None
-        sent.data = pickle.dumps(m)
+        sent.data = data
         return sent
 
     def _seed_random(self) -> None:

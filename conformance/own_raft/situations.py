@@ -19,7 +19,7 @@ def lead(c: Cluster, leader: int, group: list[int]) -> None:
 
 
 def _depose(c: Cluster, leader: int, group: list[int]) -> None:
-    """A leader restarts. In a run without crashes, the others elect a new one, if they are enough."""
+    """A leader restarts. In a run without crashes, enough others can elect a new one."""
     reboot(c, leader)
     others = [n for n in group if n != leader]
     if c.role(leader) == "leader" and 2 * len(others) > len(c.hosts):

@@ -13,7 +13,7 @@ from conformance.judging.safety import MONITORED, NodeFacts, Safety
 from conformance.judging.search import Candidates
 from conformance.judging.violation import Difference, RefinementViolation, sent_before_written
 from conformance.raft.comparison import Comparison
-from conformance.raft.crashes import events_before_own_entries, explain_crash
+from conformance.raft.crashes import count_finished, explain_crash
 from conformance.raft.mapping import NodeState, View, snapshot_index, view_of
 from conformance.raft.reasons import Append, explain_differences
 from conformance.raft.rules.watch import Rules, Watch
@@ -209,7 +209,7 @@ class Checker(RefinementChecker):
         batch, t.pending, t.writing, t.handed_out = t.writing, [], [], None
         mark = self._begin()
         s.unwritten = None
-        finished = events_before_own_entries(self.search, s, batch)
+        finished = count_finished(self.search, s, batch)
         self._explain(t, batch[:finished])
         explain_crash(self.search, s, batch[finished:])
         storage = s.host.disk.storage

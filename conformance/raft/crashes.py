@@ -13,7 +13,7 @@ from spec.raft import AppendEntries, Role
 from spec.replicated_log import Entry, Index, Term
 
 
-def events_before_own_entries(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]) -> int:
+def count_finished(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]) -> int:
     """How many events of an interrupted Ready came before the last own entry that is on disk.
 
     A write keeps its order, so these events count as if their write had finished. That includes
@@ -29,12 +29,12 @@ def explain_crash(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]
     Args:
         search: takes the steps.
         s: the node; its view is still the one before the crash.
-        writing: the events of the interrupted Ready, without `events_before_own_entries`.
+        writing: the events of the interrupted Ready, after those of `count_finished`.
     """
     run, n = search.run, s.node
     if writing and (own := _stored_part(search, s, writing[0])) is not None:
         search.explain(s, replace(writing[0], appended=own))
-    _store_what_was_received(search, s, [e for e in writing if e.changed])
+    _store_received(search, s, [e for e in writing if e.changed])
     # Only a leader can lose entries, so this must come before the later term that deposes it.
     if last_index(s) < len(run.peek("log", n)):
         search.take("lose_unwritten", n, Index(last_index(s)))
@@ -52,7 +52,7 @@ def explain_crash(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]
 
 
 def _stored_part(search: RaftSearch, s: NodeState, e: NodeEvent) -> Entries | None:
-    """Those entries that a leader appended in an event and that are on its disk; None if none is."""
+    """The part on disk of the entries that a leader appended in an event; None if it is empty."""
     if e.appended is None:
         return None
     first = e.appended.first_index
@@ -61,7 +61,7 @@ def _stored_part(search: RaftSearch, s: NodeState, e: NodeEvent) -> Entries | No
     return Entries(first, e.appended.terms[:count], e.appended.commands[:count]) if count else None
 
 
-def _store_what_was_received(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]) -> None:
+def _store_received(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]) -> None:
     """Store the entries and snapshots of other leaders that survived."""
     run, n = search.run, s.node
     mark, refused = run.mark(), len(search.refusals)

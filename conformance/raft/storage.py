@@ -45,7 +45,7 @@ class StorageContract(FaultChecks):
     """The number of sequences that Hypothesis draws."""
 
     def test_every_short_sequence_of_writes(self) -> None:
-        """The storage holds what was written, and nothing that was deleted, whenever it is opened."""
+        """Whenever it is opened, the storage holds what was written and not deleted."""
         with new_folder() as folder:
             try_short_ones(self._opened, folder, self.depth)
 

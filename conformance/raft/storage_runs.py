@@ -82,7 +82,7 @@ class Run:
         """Make one more write."""
         method, arguments = write = self._draw()
         self.writes.append(write)
-        self.expected.append(after(self.expected[-1], write))
+        self.expected.append(after_write(self.expected[-1], write))
         getattr(storage, method)(*arguments)
 
     def note_sync(self, file: int) -> None:
@@ -112,9 +112,9 @@ class Run:
     def crashes(self) -> Iterator[tuple[int, dict[str, bytes]]]:
         """What crashes may leave, each with the number of writes that were made before the interrupted one."""
         for number in range(_WRITES):
-            before, later = ({name: content for name, (_, content) in files.items()} for files in self.files[number : number + 2])
+            before, after = ({name: content for name, (_, content) in files.items()} for files in self.files[number : number + 2])
             yield number, before
-            for name, new in later.items():
+            for name, new in after.items():
                 old, on_disk = before.get(name, b""), self._on_disk.get(self.files[number + 1][name][0], b"")
                 kept = max(len(part) for part in (old, old.rstrip(b"\0"), on_disk, b"") if new.startswith(part))
                 if self._synced_as.get(self.files[number + 1][name], name) != name:
@@ -138,7 +138,7 @@ class Run:
             found.append(state(before))
             for entries in arguments if method == "append" else ():
                 parts = (Entries(entries.first_index, entries.terms[:count], entries.commands[:count]) for count in range(len(entries)))
-                found += [state(after(before, ("append", (part,)))) for part in parts]
+                found += [state(after_write(before, ("append", (part,)))) for part in parts]
         return found
 
 
@@ -149,7 +149,7 @@ def state(storage: Storage) -> Any:
     return storage.hard_state(), storage.snapshot(), first, storage.term(first - 1), entries
 
 
-def after(before: MemoryStorage, write: Write) -> MemoryStorage:
+def after_write(before: MemoryStorage, write: Write) -> MemoryStorage:
     """A storage in memory after one more write."""
     found, (method, arguments) = deepcopy(before), write
     getattr(found, method)(*arguments)

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TypeAlias
 from unittest import SkipTest
 
-from conformance.raft.storage_runs import WritableStorage, Write, after, contents, fill, state
+from conformance.raft.storage_runs import WritableStorage, Write, after_write, contents, fill, state
 from impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
 
 Open: TypeAlias = Callable[[Path], AbstractContextManager[WritableStorage]]
@@ -84,13 +84,13 @@ ALPHABET = (
 
 def short_sequences(depth: int) -> Iterator[tuple[Step, ...]]:
     """Each sequence of up to `depth` steps of the alphabet, the shorter ones first."""
-    level: list[tuple[tuple[Step, ...], MemoryStorage]] = [((), after(MemoryStorage(), _START))]
+    start = after_write(MemoryStorage(), _START)
+    level: list[tuple[tuple[Step, ...], MemoryStorage]] = [((), start)]
     for term in range(1, depth + 1):
-        level = [
-            ((*steps, step), after(now, step.write(now, term)))
-            for steps, now in level
-            for step in _distinct(now, term)
-        ]
+        shorter, level = level, []
+        for steps, now in shorter:
+            for step in _distinct(now, term):
+                level.append(((*steps, step), after_write(now, step.write(now, term))))
         yield from (steps for steps, _ in level)
 
 

@@ -112,7 +112,8 @@ def _print_events(out: Console, failure: Failure) -> None:
     room, shown, events = min(_MOST_EVENTS, max(_FEWEST_EVENTS, _SCREEN - _FRAME - _evidence_lines(failure.error, out.width))), list[str](), 0
     play = failure.play
     settings = [item for item in play.settings.items() if item[0] not in (*play.make.brisk, *play.make.needed)]
-    unusual = [f"{name}={value!r}" for name, value in (*settings, *(move[1:] for move in play.moves if move[0] == "limit"))]
+    limits = [move[1:] for move in play.moves if move[0] == "limit"]
+    unusual = [_setting(name, value) for name, value in (*settings, *limits)]
     while groups and room > bool(unusual):
         same = groups.pop()
         events += len(same)
@@ -129,6 +130,11 @@ def _print_events(out: Console, failure: Failure) -> None:
         put(out, "...", 2)
     for line in reversed(shown):
         put(out, line, 2)
+
+
+def _setting(name: str, value: object) -> str:
+    """A setting of a run. A limit without a name is called by its digits."""
+    return f"{value} in place of {name}" if name.isdigit() else f"{name}={value!r}"
 
 
 def _print_stuck(out: Console, play: Play, error: Stuck) -> None:

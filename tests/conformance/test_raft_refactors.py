@@ -107,7 +107,8 @@ def test_a_read_may_be_answered_before_the_commit_index_rises():
     c.stand(1)
     round_trip(c, 1, 2)
     c.read(1)
-    with Replacement("later", "replication.handle_append_reply", keeping("commit_index")).in_place():
+    commits_later = Replacement("later", "replication.handle_append_reply", keeping("commit_index"))
+    with commits_later.in_place():
         round_trip(c, 1, 2)
     for _ in range(4):
         c.tick(1)

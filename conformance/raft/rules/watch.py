@@ -6,19 +6,19 @@ from collections.abc import Mapping
 from math import inf
 
 from conformance.raft.mapping import View
-from conformance.raft.rules.beliefs import READ_FROM, Belief, Beliefs
+from conformance.raft.rules.beliefs import KINDS, READ_FROM, Belief, Beliefs
 from conformance.raft.rules.leases import Lease
 from conformance.raft.rules.members import Changes
 from conformance.raft.rules.reads import Acknowledgements, Reads
 from conformance.raft.rules.timers import RESTARTS, ElectionTimer
 from impl.host import RaftHost, events
 from impl.raft import Entries, Raft
-from impl.raft.messages import AppendReply, ReadRequest, TimeoutNow
+from impl.raft.messages import AppendReply, Message, ReadRequest, TimeoutNow
 from model_check.behaviour.run import Run
 from spec.raft import Role
 
 OPTIONAL_CHECKS = {
-    **{kind: f"beliefs about {kind}, which no node showed in {at}" for kind, at in READ_FROM.items()},
+    **{kind: f"beliefs about {kind}, which no node showed in {READ_FROM[kind]}" for kind in KINDS},
     RESTARTS: f"{RESTARTS}, which no node showed in `election_elapsed`",
 }
 """The checks that a rename turns off, each with the words in which the report then lists it."""
@@ -71,10 +71,7 @@ class Watch:
         elif type(message) is ReadRequest:
             rules.reads.arrive(n, message.context)
         if view.role is Role.LEADER:
-            if before.role is not Role.LEADER:
-                self._acknowledgements = Acknowledgements(before.last_index)
-            if type(message) is AppendReply and message.success and message.term == view.current_term:
-                self._acknowledgements.note(message.sender, message.match_index)
+            self._follow_acknowledgements(before, message)
             self._follow_reads(event)
             if type(event) in _WRITES and view == before:
                 return None  # the next event shows the same beliefs, and half of all are writes
@@ -92,6 +89,12 @@ class Watch:
         changes.check_used(event.host, change.members)
         if type(event) in (events.FinishWrite, events.Compact, events.Restart):
             changes.check_applied(event.host)
+
+    def _follow_acknowledgements(self, before: View, m: Message | None) -> None:
+        if before.role is not Role.LEADER:
+            self._acknowledgements = Acknowledgements(before.last_index)
+        if type(m) is AppendReply and m.success and m.term == self._view.current_term:
+            self._acknowledgements.note(m.sender, m.match_index)
 
     def _follow_reads(self, event: events.Event) -> None:
         reads, view = self._rules.reads, self._view

@@ -115,7 +115,8 @@ class Restart:
             self.steps.take("lose_unwritten", n, Index(shown.last_log_index))
         self._find_vote(shown)
         left = run.peek("commit_index", n)
-        stored = covered < shown.commit_index <= left and run.take("restart_with_commit_index", n, left)
+        is_left = covered < shown.commit_index <= left
+        stored = is_left and run.take("restart_with_commit_index", n, left)
         if not stored and (run.peek("role", n) is not Role.FOLLOWER or left > 0):
             self.steps.take("restart", n)
         if run.peek("commit_index", n) < run.peek("snapshot_index", n):

@@ -141,7 +141,7 @@ class Steps:
     def spoken(self, m: Message) -> Said:
         """The spec's message. None for a snapshot, whose entries no line shows.
 
-        It is None for a refusal, too, and for a success up to index 0: these say nothing but a term.
+        It is None for a refusal, too, and for a success up to index 0: these say only a term.
         """
         n, peer, term = self.nodes[m.source], self.nodes[m.target], Term(m.term)
         match m.kind, m.said:
@@ -362,7 +362,8 @@ class Steps:
         goal = shown.commit_index
         if run.peek("role", n) is Role.LEADER and not self._commit(n, goal):
             raise self.mismatch("advance_commit", n, Index(goal))
-        if run.peek("commit_index", n) < goal and self.news.has_reached(run, line, self.sent.values()):
+        is_news = run.peek("commit_index", n) < goal
+        if is_news and self.news.has_reached(run, line, self.sent.values()):
             self.news.learn(run, n, goal)
         if shown.snapshot_index is not None and run.peek("snapshot_index", n) < shown.snapshot_index:
             self.take("compact", n, Index(shown.snapshot_index))

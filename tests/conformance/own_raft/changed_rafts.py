@@ -74,7 +74,8 @@ class CommitsByVote(Node):
     """As raft-rs: vote requests and their replies carry the sender's last committed entry."""
 
     def message(self, kind, to, **fields):
-        return super().message(kind, to, **fields, own=(self.commit_index, self.term_at(self.commit_index)))
+        committed = self.commit_index, self.term_at(self.commit_index)
+        return super().message(kind, to, **fields, own=committed)
 
     def receive(self, message):
         index, term = message["own"]

@@ -92,7 +92,7 @@ TWINS: dict[str, tuple[dict[str, str], int, str]] = {
     "raft-rs-commit-by-vote": (
         {
             '"entries": [], "leader_commit": 1': '"entries": [], "leader_commit": 0',
-            '"commit_index": 1, "message": {"from": "a"': '"commit_index": 0, "message": {"from": "a"',
+            '1, "message": {"from": "a"': '0, "message": {"from": "a"',
             '"commit_index": 1}': '"commit_index": 0}',
         },
         27,
@@ -389,8 +389,9 @@ def test_a_heartbeat_commits_only_what_its_receiver_has_acknowledged(tmp_path: P
 
 
 def test_a_node_learns_only_of_entries_that_it_holds(tmp_path: Path) -> None:
-    assert not why([*C_HOLDS, send(HEARTBEAT), step("c", term=1, **X, commit_index=1)], tmp_path)
-    assert UNKNOWN in why([*REPLICATION, send(HEARTBEAT), step("c", term=1, commit_index=1)], tmp_path)
+    commits = step("c", term=1, commit_index=1)
+    assert not why([*C_HOLDS, send(HEARTBEAT), commits | X], tmp_path)
+    assert UNKNOWN in why([*REPLICATION, send(HEARTBEAT), commits], tmp_path)
 
 
 def test_a_node_does_not_take_its_own_entry_for_the_committed_one(tmp_path: Path) -> None:
