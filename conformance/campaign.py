@@ -13,6 +13,7 @@ from conformance.explaining.shorten import shorten
 from conformance.judging.safety import MONITORED, NOT_SEEN
 from conformance.judging.sampling import FAILED, HELD
 from conformance.judging.violation import RefinementViolation
+from conformance.making.limits import fixed_numbers
 from conformance.making.outcome import Failure
 from conformance.making.runs import UNDECIDED, Runs
 from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
@@ -21,6 +22,7 @@ from conformance.paxos.scenarios import RUNS as PAXOS
 from conformance.raft.scenarios import RUNS as RAFT
 from model_check.behaviour.gate import Grounds, objection
 from model_check.behaviour.progress import doing
+from model_check.behaviour.wording import listed
 from model_check.traces.monitor.rules import PROPERTIES
 from spec.language.errors import IonianError
 
@@ -80,6 +82,16 @@ class Campaign:
     def invariant_failures(self) -> list[str]:
         """Why the invariant of the code's proof did not hold in some real states."""
         return sorted(name.removeprefix(FAILED) for name in self.covered if name.startswith(FAILED))
+
+    @property
+    def checks_off(self) -> list[str]:
+        """What the runs did not check, because of how the code is written."""
+        optional = {kind: f"beliefs about {kind}" for kind in self.subject.beliefs}
+        optional |= self.subject.optional_checks
+        found = [words for check, words in optional.items() if not self.covered[check]]
+        if fixed := fixed_numbers(self.subject.cluster.package()):
+            found.append(f"small values of {listed(fixed)}, which may be needed as written")
+        return found
 
     @property
     def spec_file(self) -> str:
@@ -143,6 +155,8 @@ class Campaign:
             found["monitor"] = {"checked": list(PROPERTIES.values()), "runs": self.covered[MONITORED], "not_seen": list(NOT_SEEN)}
         if self.covered[HELD] or self.invariant_failures:
             found["invariant"] = {"runs": self.covered[HELD], "failures": self.invariant_failures}
+        if self.failure is None:
+            found["checks_off"] = self.checks_off
         if self.failure is None and self.objection:
             found["objection"] = self.objection
         if self.failure is not None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import traceback
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Any, TypeAlias
 
@@ -96,6 +96,7 @@ class Runs:
         proof: The proof of the spec, by its name in `ionian prove`; empty if there is none.
         full_ends: In later seeds, one of so many situations ends with a full recovery.
         brief_runs: The number of brief runs of a seed.
+        optional_checks: What is checked only if the nodes show it, with the words for its absence.
     """
 
     cluster: type[Cluster]
@@ -114,6 +115,7 @@ class Runs:
     proof: str = ""
     full_ends: int = 2
     brief_runs: int = _BRIEF
+    optional_checks: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def name(self) -> str:

@@ -6,16 +6,22 @@ from collections.abc import Mapping
 from math import inf
 
 from conformance.raft.mapping import View
-from conformance.raft.rules.beliefs import Belief, Beliefs
+from conformance.raft.rules.beliefs import KINDS, READ_FROM, Belief, Beliefs
 from conformance.raft.rules.leases import Lease
 from conformance.raft.rules.members import Changes
-from conformance.raft.rules.reads import Reads
-from conformance.raft.rules.timers import ElectionTimer
+from conformance.raft.rules.reads import Acknowledgements, Reads
+from conformance.raft.rules.timers import RESTARTS, ElectionTimer
 from impl.host import RaftHost, events
 from impl.raft import Entries, Raft
-from impl.raft.messages import ReadRequest, TimeoutNow
+from impl.raft.messages import AppendReply, Message, ReadRequest, TimeoutNow
 from model_check.behaviour.run import Run
 from spec.raft import Role
+
+OPTIONAL_CHECKS = {
+    **{kind: f"beliefs about {kind}, which no node showed in {READ_FROM[kind]}" for kind in KINDS},
+    RESTARTS: f"{RESTARTS}, which no node showed in `election_elapsed`",
+}
+"""The checks that a rename turns off, each with the words in which the report then lists it."""
 
 _WRITES = (events.BeginWrite, events.FinishWrite)
 
@@ -34,13 +40,15 @@ class Watch:
 
     def __init__(self, rules: Rules, host: RaftHost, node: Raft, view: View) -> None:
         self._rules = rules
+        self._host = host
         self._config = host.config
         self._node = node
         self._view = view
         self._change = rules.changes.up_to(view.last_term, view.last_index)
         self._belief: Belief | None = None
         self._lease = Lease(host.config)
-        self.timer = ElectionTimer(host.config, node, self._change)
+        self._acknowledgements = Acknowledgements(0)
+        self.timer = ElectionTimer(host.config, node, self._change, rules.beliefs.shown)
         rules.reads.waiting[host.id].clear()
 
     def observe(self, event: events.Event, view: View, appended: Entries | None) -> Belief | None:
@@ -63,6 +71,7 @@ class Watch:
         elif type(message) is ReadRequest:
             rules.reads.arrive(n, message.context)
         if view.role is Role.LEADER:
+            self._follow_acknowledgements(before, message)
             self._follow_reads(event)
             if type(event) in _WRITES and view == before:
                 return None  # the next event shows the same beliefs, and half of all are writes
@@ -81,9 +90,18 @@ class Watch:
         if type(event) in (events.FinishWrite, events.Compact, events.Restart):
             changes.check_applied(event.host)
 
+    def _follow_acknowledgements(self, before: View, m: Message | None) -> None:
+        if before.role is not Role.LEADER:
+            self._acknowledgements = Acknowledgements(before.last_index)
+        if type(m) is AppendReply and m.success and m.term == self._view.current_term:
+            self._acknowledgements.note(m.sender, m.match_index)
+
     def _follow_reads(self, event: events.Event) -> None:
         reads, view = self._rules.reads, self._view
         reads.highest_commit = max(reads.highest_commit, view.commit_index)
         if reads.waiting[event.host]:
+            self._acknowledgements.note(event.host, self._host.disk.storage.last_index())
+            decided = self._acknowledgements.decided(self._change.members)
+            reads.highest_commit = max(reads.highest_commit, decided)
             left = -inf if event.now is None else self._lease.left(event.now, view)
             reads.note_leader(event.host, view, self._change.members, left)
