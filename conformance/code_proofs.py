@@ -5,13 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 from importlib import import_module
-from typing import Final
+from typing import Final, NoReturn
 
 from model_check.symbolic.paths.replay import Inputs
 from model_check.symbolic.proving.campaign import prove_all
-from model_check.symbolic.proving.obligations import Settings, Subject
+from model_check.symbolic.proving.obligations import Obligation, Settings, Subject
+from model_check.symbolic.proving.prover import unfit
 from model_check.symbolic.proving.replays import replay
 from model_check.symbolic.proving.results import CodeProof
+from model_check.symbolic.values.signals import Undecided
 from spec.language import IonianError
 
 PROVABLE: Final = ("raft", "paxos")
@@ -26,8 +28,21 @@ def subject_of(name: str, nodes: int) -> Subject:
         raise IonianError(f"{name!r} has no proof of its code; write {' or '.join(PROVABLE)}")
     if type(nodes) is not int or nodes not in SIZES:
         raise IonianError(f"a proof takes {SIZES[0]} to {SIZES[-1]} nodes; got {nodes!r}")
-    found: Subject = import_module(f"conformance.{name}.proof.obligations").subject(nodes)
+    import_module(f"impl.{name}")  # an error in the code is not one of the proof
+    try:
+        found: Subject = import_module(f"conformance.{name}.proof.obligations").subject(nodes)
+    except (ImportError, AttributeError, NameError, TypeError) as error:
+        return _unreadable(name, nodes, unfit(error))
     return found
+
+
+def _unreadable(name: str, nodes: int, doubt: Undecided) -> Subject:
+    """A proof that no longer fits the names in the code. Its only obligation stays open."""
+
+    def prepare() -> NoReturn:
+        raise doubt
+
+    return Subject(name, f"impl.{name}", nodes, [Obligation("the import", 1, prepare)])
 
 
 def prove_code(
@@ -55,7 +70,7 @@ def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs) -> None:
     found = replay(obligations[node, call], inputs)
     if found.broken is not None:
         story = [f"{label}: {text}" for label, text in found.run.lines]
-        raise AssertionError("\n".join([found.broken.sentence, *story]))
+        raise AssertionError("\n".join([f"This claim fails: {found.broken.sentence}", *story]))
     if not found.has_passed:
         raise IonianError("these inputs give no state that satisfies the invariant")
 

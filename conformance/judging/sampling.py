@@ -6,8 +6,8 @@ that the proof misreads the node, or that the code has changed. Neither makes th
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Sequence
-from typing import TypeAlias
+from collections.abc import Container, Mapping
+from importlib import import_module
 
 from impl.host.events import Event
 
@@ -16,26 +16,36 @@ HELD = "invariant of the proof"
 FAILED = "the invariant of the proof fails: "
 """Counted there too, with the reason after it."""
 
-Evaluate: TypeAlias = Callable[[Sequence[Event], int], "str | None"]
-"""Takes the events so far and a node. Returns what is wrong, "" if nothing is, or None if the node
-is outside the proof's scope."""
-
 
 class Sampler:
-    """An observer. It evaluates the invariant at the node of some events."""
+    """An observer. It evaluates the invariant at the node of some events.
+
+    Args:
+        name: The implementation. The module `proof.monitor` of its package has `evaluate`.
+        hosts: The cluster.
+    """
 
     moments: Container[int] = frozenset({59, 311, 1009})
     """The numbers of these events. An evaluation takes as long as some twenty events."""
 
-    def __init__(self, evaluate: Evaluate) -> None:
+    def __init__(self, name: str, hosts: Mapping[int, object]) -> None:
         self.findings: set[str] = set()
-        self._evaluate = evaluate
+        self._module = f"conformance.{name}.proof.monitor"
+        self._hosts = hosts
         self._events: list[Event] = []
 
     def __call__(self, event: Event) -> None:
         """Note an event that has happened."""
         self._events.append(event)
         if len(self._events) in self.moments:
-            wrong = self._evaluate(self._events, event.host)
+            wrong = self._evaluate(event.host)
             if wrong is not None:
                 self.findings.add(FAILED + wrong if wrong else HELD)
+
+    def _evaluate(self, node: int) -> str | None:
+        """What is wrong; empty if nothing is, and None for a node outside the proof's scope."""
+        try:  # the import is late, because it needs Z3
+            wrong: str | None = import_module(self._module).evaluate(self._hosts, self._events, node)
+        except Exception as error:  # a refactor may have renamed anything that the proof reads
+            return f"it cannot read the node: {type(error).__name__}: {error}"
+        return wrong

@@ -7,8 +7,7 @@ chosen must be chosen: a quorum has voted for it in one ballot.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from functools import partial
+from collections.abc import Mapping
 
 from conformance.judging.checker import HUGE, WrongEvent
 from conformance.judging.sampling import Sampler
@@ -35,7 +34,7 @@ class Checker(PaxosChecker):
         super().__init__(Run(spec), translation, CheckedNode, Accept)
         self.hosts = hosts
         self._chosen: set[bytes] = set()
-        self.sampler = Sampler(partial(_evaluate_invariant, hosts))
+        self.sampler = Sampler("paxos", hosts)
 
     def __call__(self, event: events.Event) -> None:
         """Check the state after an event."""
@@ -74,11 +73,3 @@ class Checker(PaxosChecker):
         ballots = self.translation.legend()
         counts = listed(f"{votes[ballot]} in ballot {ballots[f'ballot={ballot}']}" for ballot in sorted(votes))
         return f"no quorum accepted it in one ballot: of {len(self.hosts)} nodes, only {counts}"
-
-
-def _evaluate_invariant(
-    hosts: Mapping[int, CheckedNode], history: Sequence[events.Event], me: int
-) -> str | None:
-    from conformance.paxos.proof.monitor import evaluate  # noqa: PLC0415  # imports Z3
-
-    return evaluate(hosts, history, me)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cache, partial
+from functools import cache
 from typing import Any
 
 from conformance.judging.checker import HUGE, RefinementChecker, WrongEvent
@@ -86,7 +86,7 @@ class Checker(RefinementChecker):
         self.reads, self.beliefs = self.rules.reads, self.rules.beliefs
         self._watches = {n: self._watch(s) for n, s in self.nodes.items()}
         self.safety = Safety()
-        self.sampler = Sampler(partial(_evaluate_invariant, hosts))
+        self.sampler = Sampler("raft", hosts)
         self._empty = 0
         self._tracked = {n: TrackedNode(s, s.view) for n, s in self.nodes.items()}
         self._handlers: dict[type, Callable[[TrackedNode, Any], None]] = {
@@ -328,14 +328,6 @@ class Checker(RefinementChecker):
         for m in translated:
             candidates.setdefault(type(m), []).append(m)
         return candidates
-
-
-def _evaluate_invariant(
-    hosts: Mapping[int, RaftHost], history: Sequence[events.Event], me: int
-) -> str | None:
-    from conformance.raft.proof.monitor import evaluate  # noqa: PLC0415  # imports Z3
-
-    return evaluate(hosts, history, me)
 
 
 def _node(host: RaftHost) -> Raft:

@@ -49,9 +49,11 @@ from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Claim, Undecided
 from model_check.symbolic.values.tables import each_entry, entries_of, open_dict_of
 from model_check.symbolic.values.terms import all_of, flag, not_
+from spec.language import Scope
+from spec.paxos import Paxos
 
 STRANGER = 99
-"""A node that is no member."""
+"""A node outside the cluster."""
 OF_REPLIES = ("validity", "promises_report_votes")
 OF_KNOWN_MESSAGES = ("one_proposal_per_ballot", "one_promise_per_ballot")
 """The lemmas of the spec's proof that the obligations use."""
@@ -116,7 +118,10 @@ class Scene:
         """A call that must leave the write in flight alone."""
         machine = self.w.machine
         disk = on_disk(machine)
+        handed = mapped(getattr(machine, "_handed_over", None), lambda ready: ready.messages)
         call(method, *given, may_raise=may_raise)
+        is_left_alone = if_present(handed, lambda messages: not added_to(messages))
+        now.run.claim("A message waits for the next Ready.", is_left_alone)
         now.run.claim(_KNOWS_ITS_DISK, same(on_disk(machine), disk))
         now.run.claim(
             "Only a Ready empties the outbox.", getattr(machine, "_outbox", self.box) is self.box
@@ -148,6 +153,15 @@ class Scene:
         now.run.claim(_KNOWS_ITS_DISK, same(on_disk(self.w.machine), state))
         now.run.claim("A machine starts with an empty outbox.", is_empty(self.w.machine._outbox))
 
+    def first_start(self, *given: object) -> None:
+        """A machine without a state is in the spec's initial state."""
+        spec = Paxos(Scope(acceptor=1, ballot=1, value=1))
+        self.w.spec.begin_as(spec, *self.w.spec.spec.variables)
+        self.w.machine = call(type(self._first), self.config, *given)
+        is_written = same(on_disk(self.w.machine), self.w.machine.state)
+        now.run.claim(_KNOWS_ITS_DISK, is_written)
+        now.run.claim("A machine starts with an empty outbox.", is_empty(self.w.machine._outbox))
+
     def show(self, label: str) -> None:
         """The fields that the protocol has, in a replay."""
         found = vars(self.w.machine)
@@ -156,6 +170,8 @@ class Scene:
     def check_shapes(self) -> None:
         """Raises Undecided unless this is again a machine that a scene could begin with."""
         self.show("after")
+        for m in added_to(self.box):
+            now.run.show("sends", m.__repr__)
         now.run.observe(self.w.machine)
         self._objects.check(Shaped(self.w.machine, self._table, self._first))
 
@@ -163,11 +179,20 @@ class Scene:
         """Claim that the spec has sent each new message."""
         w = self.w
         for m in added_to(self.box):
-            now.run.show("sends", m.__repr__)
+            now.run.claim(
+                "A ballot has a round from 1 on, and a member.", self._has_real_ballots(m)
+            )
             now.run.claim("A message names its sender.", m.sender == w.me)
             if isinstance(m, Prepare | Accept):
                 now.run.claim("A node proposes only in its own ballots.", m.ballot.proposer == w.me)
             now.run.claim(f"The spec can send the same {type(m).__name__}.", w.has_sent(m))
+
+    def _has_real_ballots(self, m: Message) -> bool:
+        """Others could have the same number in the spec, and no obligation receives them."""
+        shapes = self.templates.fields
+        promised = m.promised if isinstance(m, Nack) else m.ballot
+        vote = m.highest_vote if isinstance(m, Promise) else None
+        return all_of(*map(shapes.ballot.fits, (m.ballot, promised)), shapes.vote.fits(vote))
 
     def judge_chosen(self, before: Proposal | None) -> None:
         """Claim that a value which the machine takes as chosen is chosen."""
@@ -235,6 +260,19 @@ def _proposer(event: Any, templates: Templates) -> None:
     PROPOSER.claim(w)
 
 
+def _first_start(templates: Templates) -> None:
+    """The learner has no state, so its `restart` is its first start."""
+    acceptor = Scene(templates, templates.acceptor, templates.fields.acceptor)
+    acceptor.first_start()
+    acceptor.check_shapes()
+    ACCEPTOR.claim(acceptor.w)
+    proposer = Scene(templates, templates.proposer, templates.fields.proposer, _random=Random())
+    proposer.first_start(proposer.w.machine._random)
+    proposer.check_shapes()
+    proposer.judge_chosen(None)
+    PROPOSER.claim(proposer.w)
+
+
 def _learner(event: Any, templates: Templates) -> None:
     """The learner holds any number of ballots. It may use the vote's; one other is watched."""
     shapes = templates.fields
@@ -278,6 +316,7 @@ def subject(count: int) -> Subject:
         for role, (body, events) in machines.items()
         for event in events
     }
+    bodies["first start"] = partial(_first_start)
     return Subject(
         name="paxos",
         package="impl.paxos",
@@ -292,9 +331,8 @@ def subject(count: int) -> Subject:
         covers="safety for any ballot and value; each node has all three roles",
         assumptions=(
             "the caller keeps duties 1 to 3, and writes a state all or nothing",
-            "the ids are 1 to N",
+            "the members are the ids 1 to N, in order",
             "a message reaches only its receiver, and its numbers are below 2^63",
-            "no value begins with the bytes ff ff",
             "no result depends on the order of a set or dict",
         ),
         leaves_out=("quorums other than majorities", "progress and timers"),

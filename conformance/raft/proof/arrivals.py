@@ -1,7 +1,8 @@
 """Any message that can arrive at a node.
 
-Its numbers are from 0 to 2^63 - 1, and its term is not 0. If the spec has such messages, it is one
-that the spec has released. All else that the proof knows of it is a lemma of the spec's proof.
+A message *from a peer* has the right receiver, a term above 0, and numbers from 0 to 2^63 - 1. If
+the spec has such messages, it is one that the spec has released. All else that the proof knows of
+it is a lemma of the spec's proof. Of any other message, the proof knows nothing.
 """
 
 from __future__ import annotations
@@ -14,9 +15,12 @@ from conformance.raft.proof.world import SymbolicNames
 from conformance.raft.translation import spec_message
 from impl.raft import Entries, messages
 from impl.raft.messages import LIMIT, Message
+from model_check.symbolic.code.live import fields_of
 from model_check.symbolic.shapes import BYTES, FLAG, NUMBER, ListOf, UnknownField, build
+from model_check.symbolic.values.choices import type_of
+from model_check.symbolic.values.lists import holds_item, items_of
 from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import all_of, flag, number
+from model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
 from spec import durable_raft
 
 Probe: Any = durable_raft.Probe
@@ -54,26 +58,50 @@ class Arrival:
     probe: Any = None
 
 
-def any_message(scene: Scene, kind: type[Message], sender: int) -> Message:
-    """Any message of a kind."""
-    values: dict[str, Any] = {"sender": sender, "receiver": scene.world.me}
-    values["term"] = number("m.term", 1, LIMIT - 1)
+def from_a_peer(scene: Scene, kind: type[Message], sender: int) -> Arrival:
+    """Any message of a kind that a peer has sent. `judge.py` claims all this of the sender."""
+    given = {"sender": sender, "receiver": scene.world.me}
+    m = _any_message(scene, kind, given)
+    now.run.assume(_has_usual_numbers(m))
+    return _arrival_of(scene, m)
+
+
+def from_outside(scene: Scene, kind: type[Message]) -> Arrival:
+    """Any other message of a kind: from a stranger, for another node, or malformed."""
+    w, m = scene.world, _any_message(scene, kind, {})
+    is_from_peer = holds_item(w.peers, m.sender)
+    now.run.assume(not_(all_of(is_from_peer, m.receiver == w.me, _has_usual_numbers(m))))
+    # A node whose members may change answers all others. That is outside of this proof.
+    is_known = any_of(is_from_peer, m.sender == w.me)
+    now.run.assume(implies(w.node.config.dynamic_members, is_known))
+    if isinstance(m, messages.AppendEntries):  # to sort them has no model
+        terms = items_of(m.entries.terms)
+        rises = now.run.for_all(0, terms.size - 2, lambda i: terms.read(i) <= terms.read(i + 1))
+        now.run.assume(rises)
+    return Arrival(m)
+
+
+def _any_message(scene: Scene, kind: type[Message], values: dict[str, Any]) -> Message:
     for name, field in kind.__dataclass_fields__.items():
         if name not in values:
             values[name] = _any_field(scene, kind, name, str(field.type), values)
     return build(kind, **values)
 
 
+def _has_usual_numbers(m: Message) -> bool:
+    numbers: list[Any] = [value for value in fields_of(m).values() if type_of(value) is int]
+    if isinstance(m, messages.InstallSnapshot):
+        numbers += [m.snapshot.last_index, m.snapshot.last_term]
+    return all_of(m.term > 0, *[all_of(n >= 0, n < LIMIT) for n in numbers])
+
+
 def _any_field(scene: Scene, kind: type, name: str, type_: str, before: dict[str, Any]) -> object:
     if type_ == "int":
-        return number(f"m.{name}", 0, LIMIT - 1)
+        return now.run.new(f"m.{name}", int, 1 if name == "term" else 0)
     if type_ == "Entries":
-        return _any_entries(before["prev_log_index"], before["sender"] in scene.world.peers)
+        return _any_entries(before["prev_log_index"])
     if type_ == "Snapshot":
-        snapshot = scene.any_snapshot("m.snapshot")
-        is_short = all_of(snapshot.last_index < LIMIT, snapshot.last_term < LIMIT)
-        now.run.assume(all_of(is_short, snapshot.last_term >= 0))
-        return snapshot
+        return scene.any_snapshot("m.snapshot")
     shapes = {
         "bool": FLAG,
         "bytes": BYTES,
@@ -87,8 +115,8 @@ def _any_field(scene: Scene, kind: type, name: str, type_: str, before: dict[str
     return shapes[type_].any(f"m.{name}")
 
 
-def _any_entries(previous: int, is_from_peer: bool) -> Entries:
-    if is_from_peer and flag("m has entries"):  # no lemma would say that a stranger's are sorted
+def _any_entries(previous: int) -> Entries:
+    if flag("m has entries"):
         first, last = previous + 1, number("m.last", previous + 1)
     else:
         first, last = now.run.new("m.first_index", int), previous
@@ -96,8 +124,7 @@ def _any_entries(previous: int, is_from_peer: bool) -> Entries:
     return build(Entries, first_index=first, terms=terms, commands=commands)
 
 
-def arrival_of(scene: Scene, m: Message) -> Arrival:
-    """Tell the spec that a peer has sent a message. `judge.py` claims this of the sender."""
+def _arrival_of(scene: Scene, m: Message) -> Arrival:
     spec, probe = scene.spec, None
     if isinstance(m, messages.AppendEntries | messages.InstallSnapshot):
         probe = Probe(m.term, m.sender, m.read_round)

@@ -28,10 +28,9 @@ from model_check.symbolic.values.lists import (
 )
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.streams import Stream
+from model_check.symbolic.values.streams import Derived, Stream
 from model_check.symbolic.values.tables import Dict, FrozenSet, Set, Table, members_of
 from model_check.symbolic.values.terms import (
-    HIGH_BYTES,
     INDEX,
     Bool,
     Bytes,
@@ -53,6 +52,10 @@ _FEW = 3
 _NUMBERS = (int, Int, bool, Bool)
 
 
+class Trusted:
+    """The base of an obligation's stand-ins for the caller's objects. They run as they are."""
+
+
 def is_plain(value: object) -> bool:
     """Whether a value is a number, a text or a tuple of such, with no model in it."""
     if type(value) in (tuple, frozenset):
@@ -67,8 +70,16 @@ def _len(value: Any) -> int:
     return ite(value == b"", 0, greatest(terms.make(Int, LENGTH, value), 1))
 
 
+def _type(value: object) -> type:
+    found = type_of(value)
+    if issubclass(found, Trusted):
+        advice = "use only the methods of its interface"
+        raise Undecided("the class of an object from the caller has no model", advice)
+    return found
+
+
 def _isinstance(value: object, kinds: Any) -> bool:
-    return issubclass(type_of(value), kinds)
+    return issubclass(_type(value), kinds)
 
 
 def _range(*ends: Any) -> Any:
@@ -142,13 +153,17 @@ def _demand_numbers(items: Items[Any]) -> None:
 
 
 def _accumulate(values: Any) -> Any:
-    content = content_of(values)
-    if isinstance(content, list):
-        return Stream(list(itertools.accumulate(content)))
-    _demand_numbers(content)
-    sums = now.run.function("running sum", int, "running sum")
-    _exact_if_short(content, lambda i: sums(i) == _first_items(content, i + 1))
-    return Stream(List(Items(content.size, sums)))
+    stream = _as_stream(values)
+    if not stream.is_open():
+        return Stream(itertools.accumulate(stream))
+
+    def running_sums(items: Items[Any]) -> Items[Any]:
+        _demand_numbers(items)
+        sums = now.run.function("running sum", int, "running sum")
+        _exact_if_short(items, lambda i: sums(i) == _first_items(items, i + 1))
+        return Items(items.size, sums)
+
+    return Stream(Derived(running_sums, stream))
 
 
 def _count(values: Any, wanted: object) -> Any:
@@ -193,26 +208,45 @@ def _zip(*sources: Any, strict: bool = False) -> Stream:
         return Stream(zip(*streams, strict=strict))
     if not all(stream.is_open() for stream in streams):
         raise Undecided("to zip a list of any length with a plain one has no model")
-    columns: list[Any] = [stream.take() for stream in streams]
-    if strict and not all_of(*[column.size == columns[0].size for column in columns]):
-        raise Undecided("a strict zip of lists with different lengths has no model")
-    size = functools.reduce(least, [column.size for column in columns])
-    return Stream(List(Items(size, lambda i: tuple(column.read(i) for column in columns))))
+
+    def rows(*columns: Items[Any]) -> Items[Any]:
+        if strict and not all_of(*[column.size == columns[0].size for column in columns]):
+            raise Undecided("a strict zip of lists with different lengths has no model")
+        size = functools.reduce(least, [column.size for column in columns])
+        return Items(size, lambda i: tuple(column.read(i) for column in columns))
+
+    return Stream(Derived(rows, *streams))
 
 
 def _enumerate(values: Any, start: Any = 0) -> Stream:
     stream = _as_stream(values)
     if not stream.is_open():
         return Stream((start + position, item) for position, item in enumerate(stream))
-    items: Any = stream.take()
-    return Stream(List(Items(items.size, lambda i: (start + i, items.read(i)))))
+
+    def numbered(items: Items[Any]) -> Items[Any]:
+        return Items(items.size, lambda i: (start + i, items.read(i)))
+
+    return Stream(Derived(numbered, stream))
 
 
-def _reversed(values: Any) -> Stream:
+def _reversed(given: Any) -> Stream:
+    values = resolve(given)
+    if type(values) not in (List, Range):
+        return Stream(reversed(values))
     content = content_of(values)
+
+    def unchanged(value: Any) -> Any:
+        if content_of(values) is not content:
+            raise Undecided("a list changes while `reversed` reads it")
+        return value
+
+    def backwards(items: Items[Any]) -> Items[Any]:
+        unchanged(items)
+        return Items(items.size, lambda i: items.read(items.size - 1 - i))
+
     if isinstance(content, list):
-        return Stream(content[::-1])
-    return Stream(List(Items(content.size, lambda i: content.read(content.size - 1 - i))))
+        return Stream(map(unchanged, content[::-1]))
+    return Stream(Derived(backwards, Stream(values)))
 
 
 def _bisect(plain: Any) -> Any:
@@ -309,11 +343,17 @@ def modelled(value: Any) -> Any:
     return _dict(value) if type(value) is dict else value
 
 
+def _needs_reserved_prefix(pattern: re.Pattern[bytes]) -> bool:
+    text, size = pattern.pattern, len(now.path.search.reserved)
+    is_optional = text[size : size + 1] in (b"?", b"*", b"{") or b"|" in text
+    return terms.is_reserved(text) and not is_optional and not pattern.flags
+
+
 def _match(pattern: re.Pattern[bytes], method: Any) -> Callable[[Any], Any]:
     def call(data: Any) -> Any:
-        text = pattern.pattern
-        is_reserved = text[:2] == HIGH_BYTES and text[2:3] not in b"?*{" and b"|" not in text
-        return None if is_reserved and type(resolve(data)) is Bytes else _natively(method)(data)
+        if type(resolve(data)) is Bytes and _needs_reserved_prefix(pattern):
+            return None
+        return _natively(method)(data)
 
     return call
 
@@ -357,7 +397,7 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
 
     found: list[tuple[object, Callable[..., Any]]] = [
         (len, _len),
-        (type, type_of),
+        (type, _type),
         (isinstance, _isinstance),
         (bool, lambda value=False: truth(value)),
         (int, _int),

@@ -14,6 +14,7 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from types import BuiltinFunctionType, CodeType, FunctionType, ModuleType
+from typing import get_args, get_origin
 
 from model_check.symbolic.code import hooks
 from model_check.symbolic.code.blocks import Block, Lines
@@ -26,7 +27,13 @@ _NOT_BEHAVIOUR = {
     "__doc__", "__file__", "__firstlineno__", "__loader__", "__path__", "__spec__", "__slotnames__",
     "__static_attributes__", "__annotate_func__", "__annotations_cache__", "__warningregistry__",
 }  # fmt: skip
-_SCALARS = (int, float, str, bytes, type(None), re.Pattern)
+_NAMES = ("__module__", "__name__", "__qualname__")
+_SCALARS = (int, float, str, bytes, range, type(None), re.Pattern)
+_WITHOUT_CONTENT = {
+    "_Feature", "_MISSING_TYPE", "_SpecialForm", "_abc_data", "_tuplegetter", "TypeVar",
+    "getset_descriptor", "member_descriptor", "object",
+}  # fmt: skip
+"""Classes of Python whose objects are told apart by their places alone."""
 
 
 def _is_python(module: str | None) -> bool:
@@ -62,6 +69,8 @@ class Program(hooks.Program):
         """For each function, by its name."""
         self.obstacle: Undecided | None = None
         """Why nothing can be proved about this code."""
+        self.is_transparent = True
+        """Whether the outline has the content of every constant. If not, no proof is reused."""
         self._names: dict[FunctionType, str] = {}
         self._seen: dict[int, tuple[object, int]] = {}
         self._outline = hashlib.sha256()
@@ -88,7 +97,7 @@ class Program(hooks.Program):
         if id(thing) in self._seen:
             return note(name, self._seen[id(thing)][1])
         self._seen[id(thing)] = thing, len(self._seen)
-        note(name, type(thing).__name__, getattr(thing, "__qualname__", None))
+        note(name, type(thing).__name__, *[getattr(thing, n, None) for n in _NAMES])
         if isinstance(thing, Iterator):
             self.obstacle = Undecided(f"the global `{name}` is an iterator", "make it a field")
         for part, value in self._parts(thing, name):
@@ -111,12 +120,18 @@ class Program(hooks.Program):
         if isinstance(thing, staticmethod | classmethod):
             return [(name, thing.__func__)]
         if isinstance(thing, dict):
+            self.is_transparent &= type(thing) is dict  # a defaultdict has more
             return [(name, part) for pair in thing.items() for part in pair]
         if isinstance(thing, set | frozenset):
             return [(name, item) for item in sorted(thing, key=repr)]
         if isinstance(thing, list | tuple):
             return [(name, item) for item in thing]
-        if isinstance(thing, BuiltinFunctionType) or _is_python(type(thing).__module__):
+        if isinstance(thing, BuiltinFunctionType):
+            return [(name, thing.__self__)]
+        if origin := get_origin(thing):  # a type such as `A | B`
+            return [(name, part) for part in (origin, *get_args(thing))]
+        if _is_python(type(thing).__module__):
+            self.is_transparent &= type(thing).__name__ in _WITHOUT_CONTENT
             return [(name, getattr(thing, "func", None))]
         return [(name, type(thing)), *[(f"{name}.{k}", v) for k, v in fields_of(thing).items()]]
 

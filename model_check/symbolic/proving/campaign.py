@@ -9,11 +9,13 @@ from contextlib import closing
 from functools import partial
 
 from model_check.behaviour.workers import Worker, share
+from model_check.symbolic.code.blocks import Block, Lines
 from model_check.symbolic.code.live import Program
 from model_check.symbolic.proving.cache import Cache, digest_of_sources
 from model_check.symbolic.proving.obligations import Settings, Subject
 from model_check.symbolic.proving.prover import prove
 from model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
+from model_check.symbolic.values.signals import Undecided
 from spec.language import IonianError
 from spec.language.errors import short_path
 
@@ -29,10 +31,12 @@ def prove_all(
     subject = load()
     program = Program(subject.package)
     cache = Cache(program, subject, settings.seed)
-    proof = CodeProof(subject)
+    proof = CodeProof(subject, settings)
+    lines = _lines_of(program)  # now, because the user may edit the files while the proof runs
+    may_reuse = lines is not None and program.is_transparent and not settings.fresh
     due = []
     for number, obligation in enumerate(subject.obligations):
-        kept = None if settings.fresh else cache.find(obligation)
+        kept = cache.find(obligation) if may_reuse else None
         if kept is None:
             due.append(number)
         else:
@@ -41,7 +45,8 @@ def prove_all(
         progress(proof)
         with closing(_outcomes(load, program, subject, due, settings)) as outcomes:
             for outcome in outcomes:
-                cache.keep(outcome)
+                if program.is_transparent:
+                    cache.keep(outcome)
                 proof.outcomes.append(outcome)
                 progress(proof)
                 if outcome.counterexample is not None:
@@ -49,8 +54,8 @@ def prove_all(
     except KeyboardInterrupt:
         proof.stopped = "interrupted"
     proof.outcomes.sort(key=lambda outcome: (outcome.node, outcome.name))
-    if proof.proved:
-        _note_lines(proof, program)
+    if proof.proved and lines is not None:
+        _note_lines(proof, lines)
     proof.seconds = time.perf_counter() - began
     return proof
 
@@ -63,7 +68,7 @@ def _outcomes(
 
     def lost(number: int, reason: str, seconds: float) -> Outcome:
         obligation = subject.obligations[number]
-        doubt = Doubt(reason, "use fewer --jobs")
+        doubt = Doubt(reason, "start again with more free memory")
         return Outcome(obligation.name, obligation.node, seconds=seconds, doubts=[doubt])
 
     begin = partial(_begin, load, settings, _identity(program, subject))
@@ -84,11 +89,18 @@ def _begin(load: Load, settings: Settings, expected: object) -> Callable[[int], 
     return lambda number: prove(program, subject, subject.obligations[number], settings)
 
 
-def _note_lines(proof: CodeProof, program: Program) -> None:
+def _lines_of(program: Program) -> dict[Block, Lines] | None:
+    try:
+        return program.lines()
+    except Undecided:
+        return None  # each obligation meets the same obstacle, and reports it
+
+
+def _note_lines(proof: CodeProof, places: dict[Block, Lines]) -> None:
     blocks = {block for outcome in proof.proved for block in outcome.reached}
     reached: dict[str, set[int]] = {}
     unreached: dict[str, set[int]] = {}
-    for block, found in program.lines().items():
+    for block, found in places.items():
         lines = reached if block in blocks else unreached
         lines.setdefault(short_path(found.file), set()).update(found.numbers)
     proof.reached = {file: sorted(lines) for file, lines in sorted(reached.items())}

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import enum
-from collections.abc import Callable
+import itertools
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, replace
-from types import FunctionType, MethodType
+from types import FrameType, FunctionType, MethodType
 from typing import Any, cast
 
 from model_check.symbolic.code.hooks import Trusted
@@ -19,6 +22,9 @@ from model_check.symbolic.values.run import running
 from model_check.symbolic.values.signals import Claim, PathEnd, Undecided, Violation
 from model_check.symbolic.values.terms import Term
 
+_MOST_LINES = 1_000_000
+"""Wrong code may loop for ever in a state that the prover has made up."""
+
 
 @dataclass(frozen=True)
 class Replayed:
@@ -30,10 +36,18 @@ class Replayed:
     """False without a broken claim if the inputs break an assumption."""
 
 
-def replay(obligation: Obligation, inputs: Inputs, without: str = "") -> Replayed:
-    """Run an obligation on plain inputs. The code must have its own bodies."""
+def replay(
+    obligation: Obligation,
+    inputs: Inputs,
+    without: str = "",
+    owns: Callable[[str], bool] | None = None,
+) -> Replayed:
+    """Run an obligation on plain inputs. The code must have its own bodies.
+
+    If `owns` says which files are the code's, a replay gives up when they loop too long.
+    """
     run = Replay(inputs, without)
-    with running(run):
+    with running(run), _with_few_lines(owns) if owns else nullcontext():
         try:
             obligation.prepare()()
         except Violation as violation:
@@ -41,6 +55,23 @@ def replay(obligation: Obligation, inputs: Inputs, without: str = "") -> Replaye
         except (PathEnd, Undecided):
             return Replayed(run)
     return Replayed(run, has_passed=True)
+
+
+@contextmanager
+def _with_few_lines(owns: Callable[[str], bool]) -> Iterator[None]:
+    lines = itertools.count()
+
+    def count(frame: FrameType, event: str, argument: object) -> Any:
+        if next(lines) > _MOST_LINES:
+            raise PathEnd
+        return count
+
+    before = sys.gettrace()
+    sys.settrace(lambda frame, *_: count if owns(frame.f_code.co_filename) else None)
+    try:
+        yield
+    finally:
+        sys.settrace(before)
 
 
 def complaint_of(claims: Callable[[], None]) -> str:
@@ -54,22 +85,22 @@ def complaint_of(claims: Callable[[], None]) -> str:
             return error.reason
         except PathEnd:
             return "a log is too long"
-        except (AttributeError, TypeError, ValueError, LookupError) as error:
-            return f"it cannot read the node: {type(error).__name__}: {error}"
     return ""
 
 
-def explained(obligation: Obligation, found: Replayed, rules: list[str]) -> Counterexample:
+def explained(
+    again: Callable[..., Replayed], found: Replayed, rules: Sequence[str]
+) -> Counterexample:
     """The counterexample with few inputs, and with the rule without which its claim holds."""
     claim = found.broken
     assert claim is not None, "the replay has failed"
     for name in list(found.run.used):
-        fewer = replay(obligation, {k: v for k, v in found.run.used.items() if k != name})
+        fewer = again({k: v for k, v in found.run.used.items() if k != name})
         if fewer.broken == claim:
             found = fewer
     inputs = found.run.used
     if not claim.rule:
-        excuses = [rule for rule in rules if replay(obligation, inputs, rule).broken != claim]
+        excuses = [rule for rule in rules if again(inputs, rule).broken != claim]
         claim = replace(claim, rule=excuses[0] if excuses else "")
     return Counterexample(claim, inputs, found.run.lines)
 

@@ -6,13 +6,28 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Self
 
 from model_check.symbolic.values.choices import Case, joined, resolve, truth
-from model_check.symbolic.values.lists import Items, List, Mutable, Range, is_open
+from model_check.symbolic.values.lists import Items, List, Mutable, is_open, items_of
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
 from model_check.symbolic.values.tables import Table, cases_in
-from model_check.symbolic.values.terms import Opaque, all_of
+from model_check.symbolic.values.terms import Opaque, Symbolic, all_of
 
 Function = Callable[[Any], Any]
+
+
+class Derived(Symbolic):
+    """What `zip` and its like make of open streams. As in Python, it reads them only when used."""
+
+    __slots__ = ("bases", "combine")
+    stands_for = type(iter(()))
+
+    def __init__(self, combine: Callable[..., Items[Any]], *bases: Stream) -> None:
+        self.combine = combine
+        self.bases = bases
+
+    def items(self) -> Items[Any]:
+        """This uses the streams up."""
+        return self.combine(*map(items_of, self.bases))
 
 
 class Stream(Mutable):
@@ -22,19 +37,34 @@ class Stream(Mutable):
     stands_for = type(iter(()))
 
     def __init__(
-        self, source: Iterable[Any], make: Function | None = None, keep: Function | None = None
+        self,
+        source: Iterable[Any] | Derived,
+        make: Function | None = None,
+        keep: Function | None = None,
     ) -> None:
         super().__init__()
         self.source: Any = resolve(source)
         if type(self.source) is Stream and self.source.is_open():
-            self.source = List(self.source.take())
+            self.source = Derived(lambda items: items, self.source)
         self.make = make
         self.keep = keep
         self._iterator: Iterator[Any] | None = None
 
     def is_open(self) -> bool:
         """Whether it has any number of items."""
-        return self._iterator is None and is_open(self.source)
+        return self._iterator is None and (type(self.source) is Derived or is_open(self.source))
+
+    def _streams(self) -> list[Stream]:
+        bases = self.source.bases if type(self.source) is Derived else ()
+        return [self, *[stream for base in bases for stream in base._streams()]]
+
+    def is_computed(self) -> bool:
+        """Whether a function makes or chooses its items."""
+        return any(stream.make or stream.keep for stream in self._streams())
+
+    def lists(self) -> list[List]:
+        """The lists that it reads."""
+        return [stream.source for stream in self._streams() if type(stream.source) is List]
 
     def __iter__(self) -> Self:
         return self
@@ -56,10 +86,9 @@ class Stream(Mutable):
 
     def _open_source(self) -> Items[Any]:
         self.changes()
-        source: List | Range = self.source
+        source = self.source
         self.source = Opaque()  # what is left of it after a search has no model
-        assert isinstance(source.content, Items), "the stream is open"
-        return source.content
+        return source.items() if type(source) is Derived else items_of(source)
 
     def take(self) -> list[Any] | Items[Any]:
         """All items."""

@@ -167,7 +167,7 @@ OUT_OF_SCOPE = {
         "an acceptor refuses a repeated request",
         "an acceptor does not repeat a promise that was lost",
     ],
-    "limits of flow": [
+    "flow control": [
         "max_batch_bytes is ignored",
         "max_uncommitted_bytes is ignored",
         "max_inflight is ignored",
