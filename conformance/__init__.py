@@ -11,6 +11,7 @@ it stands here. It is a package, not a part of `tests/`, because the installed c
 
 `raft/`, `paxos/` and `multi_paxos/` have what is special to a protocol, above all its mapping.
 `code_proofs.py` lists the proofs of the code, which stand in `raft/proof/` and `paxos/proof/`.
+`against/` checks a refactor against a git revision.
 `own_raft/` runs a user's Raft. `former_names.py` keeps the former paths of modules working.
 """
 

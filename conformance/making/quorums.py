@@ -6,8 +6,11 @@ from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
 from itertools import combinations
 from random import Random
+from types import ModuleType
+from typing import cast
 
-from impl.paxos.quorums import QuorumSystem, explicit, weighted
+from impl.paxos import quorums
+from impl.paxos.quorums import QuorumSystem
 
 
 @dataclass(frozen=True)
@@ -21,7 +24,13 @@ class Weighted:
     _is_quorum: QuorumSystem = field(init=False, compare=False)
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "_is_quorum", explicit(*self._quorums()) if self.listed else weighted(dict(enumerate(self.weights, 1))))
+        object.__setattr__(self, "_is_quorum", self.made_by(quorums))
+
+    def made_by(self, module: ModuleType) -> QuorumSystem:
+        """The same system from some version of `impl.paxos.quorums`."""
+        if self.listed:
+            return cast("QuorumSystem", module.explicit(*self._quorums()))
+        return cast("QuorumSystem", module.weighted(dict(enumerate(self.weights, 1))))
 
     def _quorums(self) -> list[tuple[int, ...]]:
         """The quorums that need each of their members."""

@@ -300,7 +300,14 @@ class Runs:
             with recorder.noting_errors():
                 simulation.run(SIMULATED_TIME)
 
-        return self._followed(go, recorder.checker, lambda: Play(self.cluster, nodes, seed, settings, recorder.moves()))
+        def play() -> Play:
+            return Play(self.cluster, nodes, seed, settings, recorder.moves())
+
+        self.watch(simulation, play)
+        return self._followed(go, recorder.checker, play)
+
+    def watch(self, simulation: Simulation, play: Callable[[], Play]) -> None:
+        """Called before a run of the simulator, which has no Cluster for a subclass to extend."""
 
     @staticmethod
     def _followed(go: Callable[[], None], checker: RefinementChecker, play: Callable[[], Play], covered: Counter[str] | None = None) -> Outcome:

@@ -43,6 +43,8 @@ class _Name(click.Choice[str]):
 
 @click.command("impl")
 @click.argument("name", type=_Name(list(IMPLEMENTATIONS)), metavar="NAME")
+@click.option("--against", metavar="REV", help="Check a refactor: also compare with this git revision, and repeat the proof.")
+@click.option("--same", is_flag=True, help="With --against, a difference in behaviour is a failure.")
 @click.option("--seeds", type=click.IntRange(min=1), default=SEEDS, show_default=True, metavar="N", help="Use the seeds 0 to N-1. Each gives several runs.")
 @click.option("--seed", type=click.IntRange(min=0), default=None, metavar="K", help="Use only seed K.")
 @click.option("--nodes", "--servers", "nodes", type=click.IntRange(min=1), default=None, metavar="N", help="Number of nodes.  [default: 1 to 7, mixed]")
@@ -52,6 +54,8 @@ class _Name(click.Choice[str]):
 def refine_impl(
     *,
     name: str,
+    against: str | None,
+    same: bool,
     seeds: int,
     seed: int | None,
     nodes: int | None,
@@ -70,30 +74,46 @@ def refine_impl(
     state of the nodes must follow from steps of the spec. At the end, the cluster must serve its clients again. The first run that
     fails is shortened and shown.
 
+    With --against, the old code gets the same events. The report shows the first output that differs, the proof, and the changed
+    lines that nothing has reached.
+
     \b
+    ionian refine impl raft --against HEAD           checks your uncommitted change
     ionian refine impl raft                          takes a few minutes
     ionian refine impl raft --seeds 1000 --nodes 5   more runs, all with 5 nodes
 
-    Exit status: 0 conforms, 1 diverges, 2 usage error, 3 interrupted, or a run got no verdict.
+    Exit status: 0 conforms, 1 diverges, refuted or differs, 2 usage error, 3 interrupted or inconclusive.
     """  # noqa: D301  # \b is for click
     context = click.get_current_context()
     if seed is not None and context.get_parameter_source("seeds") is ParameterSource.COMMANDLINE:
         raise click.UsageError(f"--seed {seed} uses one seed, --seeds {seeds} uses {number(seeds)}; give only one of them", context)
+    if same and against is None:
+        raise click.UsageError("--same compares with a revision; add one, as in --against HEAD", context)
     context.call_on_close(partial(gc.set_threshold, *gc.get_threshold()))
     gc.set_threshold(100_000)  # with Python's default, a sixth of the time goes into the search for garbage
     campaign = Campaign(find_implementation(name), nodes)
-    with live(console(stderr=True), partial(_progress, seeds)) as campaign.progress:
-        campaign.go(range(seeds) if seed is None else [seed])
-    write_json(json_file, campaign.to_json())
+    chosen = range(seeds) if seed is None else [seed]
+    refactor = None
+    if against is not None:
+        from ionian.report.refactor import Context, check_refactor, print_refactor  # noqa: PLC0415  # the plain command needs no solver
+
+        refactor = check_refactor(campaign, against, same, chosen, partial(_progress, seeds))
+    else:
+        with live(console(stderr=True), partial(_progress, seeds)) as campaign.progress:
+            campaign.go(chosen)
+    result = refactor or campaign
+    write_json(json_file, result.to_json())
     _write_run(itf_file, html_file, campaign)
     out = console()
-    if campaign.failure is not None:
+    if refactor is not None:
+        print_refactor(out, refactor, Context(_command(campaign), _gaps(campaign), _fault(campaign)), full=full)
+    elif campaign.failure is not None:
         _print_divergence(out, campaign, full)
     else:
         _print_conformance(out, campaign, seeds if seed is None else 1)
     if stats:
         _print_counts(out, campaign)
-    return EXIT_STATUS[campaign.verdict]
+    return EXIT_STATUS[result.verdict]
 
 
 def _progress(seeds: int, now: Campaign) -> Text:
@@ -170,11 +190,18 @@ def _print_divergence(out: Console, campaign: Campaign, full: bool) -> None:
     assert campaign.failure is not None, "a run diverges"
     print_failure(out, campaign.failure, full=full)
     out.print()
-    words: dict[type, str] = {RefinementViolation: f"does not follow {campaign.spec_file}", BrokenDuty: "breaks a duty beyond the spec", Stuck: "gets stuck"}
-    what = words.get(type(campaign.failure.error), "fails")
-    out.print(verdict_line(campaign.verdict, f"{campaign.subject.place} {what} (seed {campaign.seed})"))
+    out.print(verdict_line(campaign.verdict, _fault(campaign)))
     if not full:
         out.print(f"next: {_command(campaign)} --seed {campaign.seed} --full (this run as Python)", soft_wrap=True)
+
+
+def _fault(campaign: Campaign) -> str:
+    """What is wrong with the run that fails; empty if none does."""
+    if campaign.failure is None:
+        return ""
+    words: dict[type, str] = {RefinementViolation: f"does not follow {campaign.spec_file}", BrokenDuty: "breaks a duty beyond the spec", Stuck: "gets stuck"}
+    what = words.get(type(campaign.failure.error), "fails")
+    return f"{campaign.subject.place} {what} (seed {campaign.seed})"
 
 
 def _write_run(itf_file: Path | None, html_file: Path | None, campaign: Campaign) -> None:

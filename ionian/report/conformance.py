@@ -24,7 +24,7 @@ from model_check.behaviour.refusal import Refusal
 from model_check.behaviour.wording import counted, number
 from model_check.traces.reasons import guard_text
 
-_SCREEN = 23
+SCREEN = 23
 """Lines of a small terminal, without the next prompt."""
 _FRAME = 9
 """Lines for headings, the reason, the verdict and the next command."""
@@ -68,7 +68,7 @@ def _events(effects: Sequence[Effect], with_steps: set[int]) -> Iterator[Event]:
             texts.append(str(effect))
 
 
-def print_failure(out: Console, failure: Failure, *, full: bool = False) -> None:
+def print_failure(out: Console, failure: Failure, *, full: bool = False, most_events: int = _MOST_EVENTS) -> None:
     """Print a failing run: its last events, the error after them, and the reason. `full` prints the whole run as Python, and all differences."""
     error = failure.error
     if failure.duty is not None:
@@ -77,7 +77,7 @@ def print_failure(out: Console, failure: Failure, *, full: bool = False) -> None
     if full:
         _print_code(out, failure)
     elif failure.play.moves:
-        _print_events(out, failure)
+        _print_events(out, failure, most_events)
     if isinstance(error, Stuck) and error.since:  # the call that repeats this is `recover`
         put(out, "clients are served until this happens:", 2)
         for line in error.since:
@@ -102,14 +102,14 @@ def _print_code(out: Console, failure: Failure) -> None:
         out.print(line, soft_wrap=True)
 
 
-def _print_events(out: Console, failure: Failure) -> None:
+def _print_events(out: Console, failure: Failure, most: int) -> None:
     """Print the last events up to the one that diverges. Equal events in a row take one line."""
     effects = failure.play.effects()
     if isinstance(failure.error, RefinementViolation):
         effects = [effect for effect in effects if effect.number <= failure.error.number]
     notable = [effect for effect in effects if effect is effects[-1] or not effect.is_minor() or (failure.minimal and effect.move[0] == "lose")]
     groups = [list(same) for _, same in groupby(notable, key=str)]
-    room, shown, events = min(_MOST_EVENTS, max(_FEWEST_EVENTS, _SCREEN - _FRAME - _evidence_lines(failure.error, out.width))), list[str](), 0
+    room, shown, events = min(most, max(_FEWEST_EVENTS, SCREEN - _FRAME - _evidence_lines(failure.error, out.width))), list[str](), 0
     play = failure.play
     settings = [item for item in play.settings.items() if item[0] not in (*play.make.brisk, *play.make.needed)]
     unusual = [f"{name}={value!r}" for name, value in (*settings, *(move[1:] for move in play.moves if move[0] == "limit"))]

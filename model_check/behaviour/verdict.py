@@ -21,7 +21,7 @@ Verdict: TypeAlias = Literal["holds", "no violation found", "violated", "inconcl
 
 EXIT_STATUS = {
     **dict.fromkeys(("holds", "no violation found", "proved", "conforms", "valid", "linearizable"), 0),
-    **dict.fromkeys(("violated", "refuted", "diverges", "invalid", "not_linearizable"), 1),
+    **dict.fromkeys(("violated", "refuted", "diverges", "differs", "invalid", "not_linearizable"), 1),
     **dict.fromkeys(("inconclusive", "not_proved", "partly_proved", "undecided"), 3),
 }
 """The exit status of every command, by its verdict. 2 is a usage error, or a file or spec that cannot be read."""

@@ -1,0 +1,18 @@
+"""Checks a refactor: `ionian refine impl NAME --against REV`.
+
+A maintainer has three questions, and `refactor.py` puts the answers together.
+
+**Is it still right?** The runs are those of the plain command. Meanwhile another process repeats
+the proof of the code (`proof.py`).
+
+**Has its behaviour changed?** `revision.py` reads the old files from git, and `loading.py` imports
+them under another name. In each run, every host has a twin with the old code, which gets the same
+event right after it (`twins.py`). `outputs.py` compares what a caller can see of the two. A run is
+compared up to its first difference, because its later events answer only the new code.
+`behaviour.py` counts these runs, and shortens one.
+
+**Did the check reach the change?** `changes.py` compares the statements of both versions
+(`statements.py`), so comments, layout, moved functions and new names (`renames.py`) are no change.
+Each changed statement and each changed condition gets a probe (`probes.py`). `reach.py` lists
+those that neither a run nor the proof has reached, and `exemptions.py` says which do not count.
+"""

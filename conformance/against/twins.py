@@ -1,0 +1,171 @@
+"""Gives each host of a run a twin with the old code, and passes each event to both."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import TypeVar
+
+from conformance.against.loading import Copy
+from conformance.against.outputs import Contrast, Outputs, contrast, outputs_of
+from conformance.against.renames import Renames
+from conformance.judging.describe import describe_event
+from conformance.judging.violation import RefinementViolation
+from conformance.making.cluster import Play
+from conformance.making.limits import limits_of, set_limit
+from conformance.making.quorums import Weighted
+from impl.host.events import BeginWrite, Deliver, Event, FinishWrite
+from impl.host.host import CommandLog, Host, StateMachine
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Difference:
+    """The first event of a run after which the outputs differ."""
+
+    event: str
+    contrast: Contrast
+
+
+@dataclass(frozen=True)
+class Obstacle:
+    """Why the old code cannot get the same events as the new one."""
+
+    reason: str
+
+
+class OldCode:
+    """The implementation at a revision. Raises whatever its import raises."""
+
+    def __init__(self, copy: Copy, package: str, renames: Renames) -> None:
+        self.new_name, self.old_name = renames, renames.undone()
+        self.package = copy.module(package)
+        self.events = copy.module("impl.host.events")
+        self._simulated = copy.module("impl.simulation.cluster").Cluster
+        self._quorums = copy.module("impl.paxos.quorums")
+
+    def hosts(
+        self, play: Play, ids: tuple[int, ...], machine: Callable[[], StateMachine]
+    ) -> Mapping[int, Host]:
+        """The hosts for a run, with the same settings and the same random numbers."""
+        settings = {self.old_name(name): value for name, value in play.settings.items()}
+        if isinstance(quorums := settings.get("quorums"), Weighted):
+            settings["quorums"] = quorums.made_by(self._quorums)
+        spares = {}
+        if "spares" in settings:
+            spares["spares"] = min(settings.pop("spares"), len(ids) - 1)
+            settings["dynamic_members"] = True
+        with_ids = type("Cluster", (self._simulated,), {"ids": ids})
+        voters = len(ids) - sum(spares.values())
+        cluster = with_ids(play.make.protocol, voters, settings, **spares)
+        found: Mapping[int, Host] = cluster.hosts(play.seed, machine)
+        return found
+
+
+class Twins:
+    """The twins of one run.
+
+    Args:
+        old: Their code.
+        hosts: The hosts with the new code, before their first event.
+        play: The settings and the seed of the run.
+        end: Called once, if the run cannot be compared any further.
+        machine: Creates an empty state machine.
+    """
+
+    def __init__(
+        self,
+        old: OldCode,
+        hosts: Mapping[int, Host],
+        play: Play,
+        end: Callable[[Difference | Obstacle], None],
+        machine: Callable[[], StateMachine] = CommandLog,
+    ) -> None:
+        self._old, self._hosts, self._on_end = old, hosts, end
+        self._twins: Mapping[int, Host] = {}
+        self._messages: dict[int, tuple[object, object]] = {}
+        """Each message with its twin, by its id. The entry keeps that id in use."""
+        self._new_limit = ""
+        try:
+            self._twins = old.hosts(play, tuple(hosts), machine)
+        except Exception as error:
+            end(Obstacle(f"the old code does not start: {type(error).__name__}: {error}"))
+
+    def limit(self, name: str, value: int) -> None:
+        """Make a limit of the old code as small as that of the new code."""
+        package, old_name = self._old.package.__name__, self._old.old_name(name)
+        if old_name in limits_of(package):
+            set_limit(package, old_name, value)
+        else:
+            self._new_limit = name
+
+    @contextmanager
+    def without_snapshot(self) -> Iterator[None]:
+        """The old storages cannot provide a snapshot for a while."""
+        storage = self._old.package.MemoryStorage
+        snapshot, storage.snapshot = storage.snapshot, lambda _: None
+        try:
+            yield
+        finally:
+            storage.snapshot = snapshot
+
+    def follow(self, event: Event, handle: Callable[[Event], T]) -> T:
+        """Let `handle` pass an event to its host. Then pass it to the twin, and compare."""
+        if not self._twins:
+            return handle(event)
+        host = self._hosts[event.host]
+        applied, answered = len(host.completed), len(host.answered)
+        try:
+            result = handle(event)
+        except RefinementViolation:  # the checker has raised it, after the event
+            self._compare(event, outputs_of(host, type(event), event, applied, answered))
+            raise
+        except Exception as error:
+            self._compare(event, {"raises": [error]})
+            raise
+        self._compare(event, outputs_of(host, type(event), event, applied, answered))
+        return result
+
+    def _compare(self, event: Event, new: Outputs) -> None:
+        try:
+            translated = self._translated(event)
+        except (AttributeError, KeyError, TypeError):
+            self._end(Obstacle(f"the old code has no such event: {type(event).__name__}"))
+            return
+        twin = self._twins[event.host]
+        try:
+            twin.handle(translated)
+            old = outputs_of(twin, type(event), translated, 0, 0)
+        except Exception as error:
+            old = {"raises": [error]}
+        twin.completed.clear()
+        twin.answered.clear()
+        found = contrast(old, new, self._old.new_name)
+        if found is None:
+            for pair in zip(new.get("sends", ()), old.get("sends", ()), strict=True):
+                self._messages[id(pair[0])] = pair
+        elif self._new_limit:
+            self._end(Obstacle(f"they make {self._new_limit} small, which the old code lacks"))
+        else:
+            self._end(Difference(describe_event(event, short=True), found))
+
+    def _translated(self, event: Event) -> Event:
+        """The same event for the old code. It delivers what the twin of the sender has sent."""
+        kind = type(event)
+        make = getattr(self._old.events, self._old.old_name(kind.__name__))
+        translated: Event
+        if isinstance(event, Deliver):
+            translated = make(event.host, self._messages[id(event.message)][1])
+        elif kind is BeginWrite or kind is FinishWrite:
+            translated = make(event.host)
+        else:
+            translated = make(*[getattr(event, name) for name in kind.__match_args__])
+        if event.now is not None:
+            translated.now = event.now
+        return translated
+
+    def _end(self, reason: Difference | Obstacle) -> None:
+        self._twins = {}
+        self._on_end(reason)
