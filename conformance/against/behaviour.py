@@ -16,7 +16,7 @@ from conformance.making.cluster import Cluster, Play
 from conformance.making.outcome import Failure, Outcome
 from conformance.making.runs import Runs
 from impl.host import Host, MultiPaxosHost, RaftHost
-from impl.host.events import Deliver, Event
+from impl.host.events import Deliver, Event, FinishWrite
 from impl.simulation.machines import Sessions
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import OBJECTS
@@ -45,11 +45,12 @@ class Extent:
     """By how many entries the logs of a message's sender and receiver have differed."""
 
     def note(self, hosts: Mapping[int, Host], event: Event) -> None:
-        """Look at an event before it happens."""
-        own = _log_length(hosts[event.host])
-        self.log = max(self.log, own)
-        if isinstance(event, Deliver):
-            self.lag = max(self.lag, abs(own - _log_length(hosts[event.message.sender])))
+        """Look at the hosts after an event."""
+        if type(event) is Deliver:
+            own, other = _log_length(hosts[event.host]), _log_length(hosts[event.message.sender])
+            self.lag = max(self.lag, abs(own - other))
+        elif type(event) is FinishWrite:
+            self.log = max(self.log, _log_length(hosts[event.host]))
 
 
 @dataclass
@@ -123,8 +124,8 @@ class _WithTwins(Cluster):
         self._twins = Twins(self.behaviour.old, self.hosts, self.play(), end)
 
     def _handle(self, event: Event) -> None:
-        self.behaviour.extent.note(self.hosts, event)
         self._twins.follow(event, super()._handle)
+        self.behaviour.extent.note(self.hosts, event)
 
     def limit(self, name: str, value: int) -> None:
         # A number within a function can be made small only in the function's own code.
@@ -176,8 +177,9 @@ class _WatchedRuns(Runs):
         twins = Twins(behaviour.old, hosts, play(), partial(behaviour.end_run, play), machine)
 
         def follow(host: Host, event: Event) -> list[Any]:
+            sent = twins.follow(event, partial(enter, host))
             behaviour.extent.note(hosts, event)
-            return twins.follow(event, partial(enter, host))
+            return sent
 
         simulation.enter = follow
 

@@ -114,7 +114,7 @@ def _targets(edits: list[_Edit], others: list[_Edit], exemptions: Exemptions) ->
         for statement in edit.statements
         for condition in (*_tests(statement), *_operands(statement))
     }
-    found = []
+    found: list[Target] = []
     for edit in edits:
         for statement in edit.statements:
             fresh = [o for o in _operands(statement) if edit.renamed(_positive(o)) not in kept]

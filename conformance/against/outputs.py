@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, fields, is_dataclass
 from enum import Enum
+from functools import cache
 from typing import TypeAlias
 
 import msgspec
@@ -13,7 +14,7 @@ from impl.host.events import BeginWrite, Compact, Deliver, Event, FinishWrite, T
 from impl.host.host import Host
 
 Outputs: TypeAlias = dict[str, Sequence[object]]
-"""The things that a host has put out, by a verb such as `sends`. No sequence is empty."""
+"""The things that a host has put out, by a verb such as `sends`."""
 
 _ADDRESS = ("sender", "receiver")
 
@@ -86,11 +87,16 @@ def _if_any(thing: object) -> Sequence[object]:
 
 
 def _fields_of(thing: object) -> dict[str, object]:
-    if is_dataclass(thing):
-        return {field.name: getattr(thing, field.name) for field in fields(thing)}
-    names = getattr(thing, "_fields", None) or getattr(thing, "__slots__", None)
-    found = {name: getattr(thing, name) for name in names} if names else vars(thing)
-    return {name: value for name, value in found.items() if not name.startswith("_")}
+    names = _public_fields(type(thing))
+    return {name: getattr(thing, name) for name in names} if names else vars(thing)
+
+
+@cache
+def _public_fields(kind: type) -> list[str]:
+    names = getattr(kind, "_fields", None) or getattr(kind, "__slots__", ())
+    if is_dataclass(kind):
+        names = [field.name for field in fields(kind)]
+    return [name for name in names if not name.startswith("_")]
 
 
 _encode = msgspec.msgpack.Encoder(enc_hook=_fields_of).encode
@@ -98,8 +104,6 @@ _encode = msgspec.msgpack.Encoder(enc_hook=_fields_of).encode
 
 def _are_plainly_equal(old: Outputs, new: Outputs) -> bool:
     """A quick test for the usual case. If it fails, `_plain` decides."""
-    if old == new:
-        return True
     try:
         if _encode(old) != _encode(new):
             return False
@@ -110,7 +114,8 @@ def _are_plainly_equal(old: Outputs, new: Outputs) -> bool:
 
 
 def _kinds(outputs: Outputs) -> list[str]:
-    return [type(thing).__name__ for things in outputs.values() for thing in things]
+    things = *outputs.get("sends", ()), *outputs.get("writes", ()), *outputs.get("raises", ())
+    return [type(thing).__name__ for thing in things]
 
 
 def _plain(thing: object, renamed: Callable[[str], str]) -> object:

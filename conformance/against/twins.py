@@ -15,7 +15,8 @@ from conformance.judging.violation import RefinementViolation
 from conformance.making.cluster import Play
 from conformance.making.limits import limits_of, set_limit
 from conformance.making.quorums import Weighted
-from impl.host.events import BeginWrite, Deliver, Event, FinishWrite
+from impl.host import events
+from impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick
 from impl.host.host import CommandLog, Host, StateMachine
 
 T = TypeVar("T")
@@ -42,7 +43,13 @@ class OldCode:
     def __init__(self, copy: Copy, package: str, renames: Renames) -> None:
         self.new_name, self.old_name = renames, renames.undone()
         self.package = copy.module(package)
-        self.events = copy.module("impl.host.events")
+        theirs = vars(copy.module("impl.host.events"))
+        self.events: dict[type, Callable[..., Event]] = {
+            kind: theirs[self.old_name(name)]
+            for name, kind in vars(events).items()
+            if isinstance(kind, type) and self.old_name(name) in theirs
+        }
+        """The old class for each kind of event."""
         self._simulated = copy.module("impl.simulation.cluster").Cluster
         self._quorums = copy.module("impl.paxos.quorums")
 
@@ -140,12 +147,15 @@ class Twins:
             old = outputs_of(twin, type(event), translated, 0, 0)
         except Exception as error:
             old = {"raises": [error]}
-        twin.completed.clear()
-        twin.answered.clear()
-        found = contrast(old, new, self._old.new_name)
+        if old:
+            twin.completed.clear()
+            twin.answered.clear()
+        # Most events put out nothing, or only numbers and bytes.
+        found = None if old == new else contrast(old, new, self._old.new_name)
         if found is None:
-            for pair in zip(new.get("sends", ()), old.get("sends", ()), strict=True):
-                self._messages[id(pair[0])] = pair
+            if "sends" in new:
+                for pair in zip(new["sends"], old["sends"], strict=True):
+                    self._messages[id(pair[0])] = pair
         elif self._new_limit:
             self._end(Obstacle(f"they make {self._new_limit} small, which the old code lacks"))
         else:
@@ -154,11 +164,10 @@ class Twins:
     def _translated(self, event: Event) -> Event:
         """The same event for the old code. It delivers what the twin of the sender has sent."""
         kind = type(event)
-        make = getattr(self._old.events, self._old.old_name(kind.__name__))
-        translated: Event
-        if isinstance(event, Deliver):
+        make = self._old.events[kind]
+        if type(event) is Deliver:
             translated = make(event.host, self._messages[id(event.message)][1])
-        elif kind is BeginWrite or kind is FinishWrite:
+        elif kind is Tick or kind is BeginWrite or kind is FinishWrite:
             translated = make(event.host)
         else:
             translated = make(*[getattr(event, name) for name in kind.__match_args__])
