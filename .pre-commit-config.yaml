@@ -19,3 +19,25 @@ repos:
         language: system
         types: [python]
         pass_filenames: false
+      # These run only if a commit changes their implementation. Raft takes minutes; SKIP=refactor-raft leaves it out.
+      - id: refactor-raft
+        name: the change of Raft
+        entry: ionian refine impl raft --against HEAD
+        language: system
+        files: ^impl/raft/.*\.py$
+        pass_filenames: false
+        verbose: true
+      - id: refactor-paxos
+        name: the change of Paxos
+        entry: ionian refine impl paxos --against HEAD
+        language: system
+        files: ^impl/paxos/.*\.py$
+        pass_filenames: false
+        verbose: true
+      - id: refactor-multi-paxos
+        name: the change of Multi-Paxos
+        entry: ionian refine impl multi-paxos --against HEAD
+        language: system
+        files: ^impl/(multi_)?paxos/.*\.py$
+        pass_filenames: false
+        verbose: true

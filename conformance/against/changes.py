@@ -136,11 +136,22 @@ def _targets_in(
     for condition in (*operands, *_tests(statement)):
         text = ast.unparse(condition)
         for outcome in (True, False):
-            block = []
-            if isinstance(node, ast.If | ast.While) and condition is node.test:
-                block = node.body if outcome else otherwise(statement)
-            line = block[0].lineno if block and block[0].lineno > node.lineno else None
+            line = _line_after(statement, condition, outcome)
             yield Target(function, statement, condition, text, exemption, outcome, line)
+
+
+def _line_after(statement: Statement, condition: ast.expr, outcome: bool) -> int | None:
+    """A line that runs only if a condition has this value."""
+    node = statement.node
+    if not isinstance(node, ast.If | ast.While):
+        return None
+    test = node.test
+    # If `a and b` is true, so is each operand. If it is false, nothing is known of either.
+    agrees = isinstance(test, ast.BoolOp) and isinstance(test.op, ast.And) == outcome
+    if condition is not test and not (agrees and condition in ast.iter_child_nodes(test)):
+        return None
+    block = node.body if outcome else otherwise(statement)
+    return block[0].lineno if block and block[0].lineno > node.lineno else None
 
 
 def _tests(statement: Statement) -> Iterator[ast.expr]:

@@ -43,7 +43,7 @@ class Reach:
 def reach_of(changes: Changes, new: Probes, old: Probes | None, proved: ProvedLines) -> Reach:
     """What was reached. `old` is None unless the old code has followed all runs to their end."""
     missed = [target for target in changes.added if not new.has_reached(target)]
-    unproved = [target for target in missed if not _is_proved(target, new, proved)]
+    unproved = [target for target in missed if not _is_proved(target, proved)]
     gaps = _gaps(unproved, is_removed=False)
     if old is not None:
         gaps += _gaps(_lost_cases(changes, missed, old, proved), is_removed=True)
@@ -52,15 +52,15 @@ def reach_of(changes: Changes, new: Probes, old: Probes | None, proved: ProvedLi
     return Reach(statements, branches, len(missed) - len(unproved), gaps)
 
 
-def _is_proved(target: Target, probes: Probes, proved: ProvedLines) -> bool:
+def _is_proved(target: Target, proved: ProvedLines) -> bool:
+    """The proof knows only lines. That it reaches `return rare or x` says nothing of `rare`."""
     lines = proved(target.function.file)
-    if target.next_line is not None:
-        return target.next_line in lines
     statement = target.statement
-    if statement.parent is not None and statement.parent.node.lineno == statement.node.lineno:
-        return False  # in `if rare: return`, the line says nothing about the `return`
-    # On each line, the proof takes every branch that is possible without optional features.
-    return statement.node.lineno in lines and not probes.needs_features(target)
+    if target.node is not statement.node:
+        return target.next_line in lines
+    parent = statement.parent
+    shares_its_line = parent is not None and parent.node.lineno == statement.node.lineno
+    return statement.node.lineno in lines and not shares_its_line
 
 
 def _lost_cases(
@@ -74,6 +74,7 @@ def _lost_cases(
         successor = changes.successors[target.function]
         lines = proved(successor.file)
         is_entered = any(statement.node.lineno in lines for statement in successor.statements)
+        # A proof of the new function shows that it needs no such case, except with features.
         is_proved = is_entered and not old.needs_features(target)
         if not (old.has_reached(target) or is_proved or successor in replaced):
             found.append(target)

@@ -129,7 +129,8 @@ class _Report:
         compared = max(self._campaign.runs - behaviour.obstacles.total(), differing)
         runs = counted(compared, "run")
         if differing:
-            yield f"differs from {revision} in {number(differing)} of {runs}"
+            hint = "; --full shows one" if self._is_brief else ""
+            yield f"differs from {revision} in {number(differing)} of {runs}{hint}"
         elif compared:
             yield f"no output differs from {revision} in {runs}"
         else:

@@ -1,0 +1,34 @@
+name: Refactor
+on:
+  pull_request:
+    paths: ["impl/**"]
+  push: # pull requests can read only the cache of their base branch
+    branches: [main]
+    paths: ["impl/**"]
+permissions:
+  contents: read
+jobs:
+  against:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        name: [raft, paxos, multi-paxos]
+    env:
+      # A pull request is checked out as a merge, whose first parent is its base.
+      BASE: ${{ github.event_name == 'push' && github.event.before || 'HEAD^' }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.11"
+      - uses: actions/cache@v4
+        with:
+          path: ~/.cache/ionian/code-proofs
+          key: proofs-${{ matrix.name }}-${{ github.sha }}
+          restore-keys: proofs-${{ matrix.name }}-
+      - run: pip install -e .
+      - run: ionian refine impl ${{ matrix.name }} --against "$BASE"

@@ -1,0 +1,204 @@
+"""`ionian refine impl NAME --against REV`, as a user runs it in a repository."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import time
+
+import psutil
+import pytest
+
+from conformance.against.proof import Status, summary_of
+from conformance.code_proofs import subject_of
+from model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
+from tests.conformance.against.repositories import ROOT, Repository
+
+PAXOS = "refine impl paxos --against HEAD --seeds 1"
+QUICK = f"{PAXOS} --nodes 2"
+MULTI_PAXOS = "refine impl multi-paxos --against HEAD --seed 2"
+PROPOSER, ACCEPTOR = "impl/paxos/proposer.py", "impl/paxos/acceptor.py"
+
+
+@pytest.fixture(scope="module")
+def cache(tmp_path_factory):
+    return tmp_path_factory.mktemp("cache")
+
+
+@pytest.fixture
+def repository(tmp_path, cache):
+    return Repository(tmp_path / "clone", cache)
+
+
+def contents(folder):
+    files = [f for f in folder.rglob("*") if f.is_file() and "__pycache__" not in f.parts]
+    return {file: (file.read_bytes(), file.stat().st_mtime_ns) for file in files}
+
+
+@pytest.mark.slow
+def test_a_correct_refactor_conforms_and_nothing_is_written(repository):
+    repository.edit(PROPOSER, "max(votes).value", "max(votes, key=lambda vote: vote.ballot).value")
+    before = contents(repository.folder)
+    found = repository.ionian(f"{QUICK} --same")
+    assert found.status == 0
+    assert "Behaviour no output differs from HEAD (" in found.text
+    assert "Proof proved for 2 nodes" in found.text
+    assert "CONFORMS impl/paxos matches the spec, and behaves as before" in found.text
+    assert found.fits_the_screen()
+    assert contents(repository.folder) == before
+
+
+@pytest.mark.long
+def test_the_proof_repeats_only_what_a_change_can_reach(tmp_path):
+    repository = Repository(tmp_path / "clone")
+    repository.edit(PROPOSER, "self._refusals += 1", "self._refusals = self._refusals + 1")
+    assert "all were proved now" in repository.ionian(QUICK).text
+    repository.edit(PROPOSER, "self._refusals + 1", "1 + self._refusals")
+    assert re.search(r"obligations 2 were repeated", repository.ionian(QUICK).text)
+
+
+@pytest.mark.slow
+def test_a_difference_is_shown_and_fails_only_with_same(repository, tmp_path):
+    repository.edit(
+        "impl/multi_paxos/node.py", "raise NotLeader(self.leader)", "raise NotLeader(None)"
+    )
+    found = repository.ionian(MULTI_PAXOS)
+    assert found.status == 0
+    assert "impl/multi_paxos has no proof of its code" in found.text
+    assert re.search(r"a run shortened from \d+ events to \d+.* old: .* new: ", found.text)
+    assert "CONFORMS impl/multi_paxos matches the spec, but behaves differently" in found.text
+    assert found.fits_the_screen()
+
+    found = repository.ionian(f"{MULTI_PAXOS} --same --full --json {tmp_path / 'result.json'}")
+    assert found.status == 1
+    assert "from conformance.multi_paxos import Cluster" in found.text
+    result = json.loads((tmp_path / "result.json").read_text())
+    assert (result["verdict"], result["against"]["runs"]) == ("differs", "conforms")
+    assert result["against"]["behaviour"]["first_difference"]["old"] in found.text
+
+
+@pytest.mark.slow
+def test_a_mistake_that_no_run_reaches_is_refuted(repository):
+    rare = "if m.ballot.round == 5_000_000:\n            vote = None\n        "
+    promise = "self.state = AcceptorState(m.ballot, vote)"
+    repository.edit(ACCEPTOR, promise, rare + promise)
+    found = repository.ionian(QUICK)
+    assert found.status == 1
+    assert "runs match spec/paxos.py" in found.text
+    assert "REFUTED a call of impl/paxos breaks a claim" in found.text
+    assert "next: ionian prove impl paxos --nodes 2" in found.text
+    assert found.fits_the_screen()
+
+
+@pytest.mark.slow
+def test_a_renamed_field_keeps_the_proof_away_and_unreached_lines_decide(repository):
+    repository.edit(PROPOSER, "_refusals", "_rejections")
+    rare = "if self._wait == 5_000_000:\n            self._phase_2a()\n        self._wait -= 1"
+    repository.edit(PROPOSER, "self._wait -= 1", rare)
+    found = repository.ionian(QUICK)
+    line = repository.line_of(PROPOSER, "5_000_000")
+    assert found.status == 3
+    assert "Proof does not apply to this code, so the rest decides" in found.text
+    assert re.search("to do: .* conformance/paxos/proof/fields.py", found.text)
+    assert f"{PROPOSER}:{line} is never true: self._wait == 5000000" in found.text
+    assert f"{PROPOSER}:{line + 1} never runs: self._phase_2a()" in found.text
+    assert "INCONCLUSIVE no run or proof reached 2 changed lines" in found.text
+    assert found.fits_the_screen()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("old", "new", "advice"),
+    [
+        ("heartbeat_elapsed", "since_heartbeat", "give the field a shape"),
+        ("Flow", "Mode", "new name"),
+    ],
+)
+def test_a_rename_in_raft_conforms_without_the_proof(repository, old, new, advice):
+    for file in (repository.folder / "impl" / "raft").glob("*.py"):
+        file.write_text(file.read_text().replace(old, new))
+    found = repository.ionian("refine impl raft --against HEAD --same --seed 2 --nodes 1")
+    assert found.status == 0
+    assert re.search(f"does not apply .* to do: .*{advice}", found.text)
+    assert "conformance/raft/proof/fields.py" in found.text
+    assert "no statement is new; 1 name changed" in found.text
+
+
+@pytest.mark.long
+def test_a_run_that_diverges_is_reported_as_by_the_plain_command(repository):
+    repository.edit(PROPOSER, "self._adopt(votes) if votes else self._value", "self._value")
+    found = repository.ionian(PAXOS)
+    plain = repository.ionian("refine impl paxos --seeds 1")
+    assert found.status == 1
+    assert found.screen.splitlines()[-2:] == plain.screen.splitlines()[-2:]
+    assert re.search(
+        "^Behaviour differs .* Proof .* Runs the new code diverges .* Reach ", found.text
+    )
+    assert found.fits_the_screen()
+
+
+@pytest.mark.slow
+def test_a_revision_that_cannot_be_used_is_an_error(repository):
+    repository.edit(PROPOSER, "import Machine", "import Engine")
+    repository.commit()
+    shutil.rmtree(repository.folder / "impl" / "paxos")
+    repository.commit()
+    repository.git("checkout", "HEAD~2", "--", "impl")
+    reasons = {"HEAD": "has no impl/paxos", "HEAD^": "'Engine' from 'impl.paxos.machine' (impl/"}
+    for name, reason in reasons.items():
+        found = repository.ionian(f"refine impl paxos --against {name}")
+        assert (found.status, found.screen) == (2, "")
+        assert reason in " ".join(found.errors.split())
+        assert "Traceback" not in found.errors
+
+
+@pytest.mark.long
+def test_an_interrupt_ends_the_proof_too(tmp_path):
+    repository = Repository(tmp_path / "clone")
+    repository.edit("impl/raft/quorum.py", "held = []", "held = list()")
+    command = [sys.executable, "-m", "ionian", "refine", "impl", "raft", "--against", "HEAD"]
+    with psutil.Popen(
+        command,
+        cwd=repository.folder,
+        env=repository.environment,
+        stdout=subprocess.PIPE,
+        text=True,
+    ) as process:
+        while process.poll() is None and not any(c.children() for c in process.children()):
+            time.sleep(0.5)
+        others = process.children(recursive=True)
+        process.send_signal(signal.SIGINT)
+        printed, _ = process.communicate()
+    assert process.returncode == 3
+    assert "INCONCLUSIVE  interrupted" in printed
+    alive = psutil.wait_procs(others, timeout=10)[1]
+    assert [other for other in alive if other.status() != psutil.STATUS_ZOMBIE] == []
+
+
+@pytest.mark.parametrize(
+    ("doubt", "status"),
+    [
+        (Doubt("`heapq.heappush` has no model", "write it more plainly"), Status.NOT_APPLICABLE),
+        (Doubt("Z3 gives no answer in 60 s", "raise --timeout"), Status.OPEN),
+        (Doubt("not shown, and no counterexample replays: A claim.", "look"), Status.OPEN),
+    ],
+)
+def test_only_a_doubt_about_a_claim_keeps_the_verdict_from_green(doubt, status):
+    subject = subject_of("paxos", 1)
+    outcomes = [Outcome(o.name, o.node, paths=1, replays=1) for o in subject.obligations]
+    outcomes[0].doubts.append(doubt)
+    summary = summary_of(CodeProof(subject, outcomes, reached={PROPOSER: [1]}))
+    assert (summary.status, summary.doubts, summary.reached) == (status, (doubt,), {})
+
+
+@pytest.mark.parametrize("file", [".pre-commit-config.yaml", ".github/workflows/refactor.yml"])
+def test_the_hook_and_the_job_check_each_implementation(file):
+    text = (ROOT / file).read_text()
+    names = re.findall(r"ionian refine impl (.+) --against \S+\n", text)
+    if names == ["${{ matrix.name }}"]:
+        names = re.findall(r"name: \[(.*)\]", text)[0].split(", ")
+    assert names == ["raft", "paxos", "multi-paxos"]
