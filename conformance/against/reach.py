@@ -84,8 +84,10 @@ def _lost_cases(
 def _gaps(targets: list[Target], *, is_removed: bool) -> list[Gap]:
     """One for each statement. Its first target explains the others."""
     first = {target.statement: target for target in reversed(targets)}
-    found = [
+    ordered = sorted(
+        first.values(), key=lambda t: (t.function.file, t.node.lineno, t.node.col_offset)
+    )
+    return [
         Gap(t.function.file, t.node.lineno, t.text, t.outcome, t.exemption, is_removed)
-        for t in first.values()
+        for t in ordered
     ]
-    return sorted(found, key=lambda gap: (gap.file, gap.line))
