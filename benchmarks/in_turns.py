@@ -6,13 +6,16 @@ The two releases take turns, so a busy machine slows both alike. All times are p
 from __future__ import annotations
 
 import argparse
+import os
+import shutil
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from statistics import median
 
-from benchmarks.page import ROOT, BenchmarkError
+from benchmarks.page import ROOT, BenchmarkError, call
 from conformance.campaign import SEEDS
 
 _CORE = """
@@ -33,6 +36,12 @@ for line in sys.stdin:
         assert run(["refine", "impl", "raft", "--seed", line.strip()]) == 0
     print(time.process_time() - began, flush=True)
 """
+_SORT = "held.sort(reverse=True)"
+_REFACTORS = {
+    "no proof": "held = sorted(held, reverse=True)",
+    "an earlier proof": "held = sorted(held, reverse=True)[:]",
+}
+"""Two forms of that line of `quorum.py`, by what the cache holds before each."""
 
 
 class Worker(subprocess.Popen[str]):
@@ -74,7 +83,38 @@ def refinement(checkout: Path, quick: bool) -> Iterator[str]:
     yield f"refine impl raft: {new:.0f} s beside {old:.0f} s, {new / old:.2f} times as long"
 
 
-ROWS = {row.__name__: row for row in (core, refinement)}
+def against(checkout: Path, quick: bool) -> Iterator[str]:
+    """`--against` for a change of the commit rule, beside the other release's plain command."""
+    plain = ["refine", "impl", "raft", *(["--seed", "3"] if quick else [])]
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copytree(ROOT / "impl", Path(folder, "impl"))
+        git = ["git", "-c", "user.name=benchmark", "-c", "user.email=benchmark@example.org"]
+        for words in ("init", "add impl", "commit --message=before"):
+            call([*git, *words.split()], folder=folder)
+        file = Path(folder, "impl", "raft", "quorum.py")
+        source = file.read_text(encoding="utf-8")
+        if _SORT not in source:
+            raise BenchmarkError(f"impl/raft/quorum.py has no `{_SORT}`; choose another change")
+        settings = {"PYTHONPATH": str(ROOT), "IONIAN_CACHE_DIR": str(Path(folder, "cache"))}
+        for start, line in _REFACTORS.items():
+            if not quick:  # without a change, there is no proof
+                file.write_text(source.replace(_SORT, line), encoding="utf-8")
+            new = _seconds([*plain, "--against", "HEAD"], Path(folder), settings)
+            old = _seconds(plain, checkout, {"PYTHONPATH": ""})
+            figures = f"{new:.0f} s beside {old:.0f} s, {new / old:.2f} times as long"
+            yield f"--against, with {start} in the cache: {figures}"
+
+
+def _seconds(words: list[str], folder: Path, environment: dict[str, str]) -> float:
+    """The processor time of a command, with its workers."""
+    before = os.times()
+    call([sys.executable, "-m", "ionian", *words], " ".join(words), folder=folder, **environment)
+    after = os.times()
+    user = after.children_user - before.children_user
+    return user + after.children_system - before.children_system
+
+
+ROWS = {row.__name__: row for row in (core, refinement, against)}
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -107,18 +107,16 @@ class _Report:
         if command := self._next():
             out.print(f"next: {command}", soft_wrap=True)
 
-    def _print_detail(self, out: Console, line: str) -> None:
-        """An indented line is code or an event. It is cut if the screen is short of room."""
-        if not line.startswith(" "):
-            put(out, line, _LABEL - 2, first=_LABEL)
-        elif self._room is None:
-            out.print(Text(line), soft_wrap=True)
-        else:
-            lines = 1 if self._room < _MOST_EVENTS else 2
-            for part in textwrap.wrap(
-                line, out.width, subsequent_indent=" " * 6, max_lines=lines, placeholder=" ..."
-            ):
-                out.print(Text(part), soft_wrap=True)
+    def _print_detail(self, out: Console, text: str) -> None:
+        """If the screen is short of room, a long text is cut."""
+        parts = [f"  {text}"]
+        if self._room is not None:
+            most = 1 if self._room == 1 else 2
+            parts = textwrap.wrap(
+                parts[0], out.width, subsequent_indent=" " * 6, max_lines=most, placeholder=" ..."
+            )
+        for part in parts:
+            out.print(Text(part), soft_wrap=True)
 
     # --- Behaviour
 
@@ -132,7 +130,9 @@ class _Report:
             hint = "; --full shows one" if self._is_brief else ""
             yield f"differs from {revision} in {number(differing)} of {runs}{hint}"
         elif compared:
-            yield f"no output differs from {revision} in {runs}"
+            rest = behaviour.obstacles.total() if self._is_brief else 0
+            hint = f"; {number(rest)} not compared" if rest else ""
+            yield f"no output differs from {revision} in {runs}{hint}"
         else:
             yield f"no run could be compared with {revision}"
         for reason, count in behaviour.obstacles.most_common(self._room and 1):
@@ -149,8 +149,8 @@ class _Report:
             yield from (f"  {line}" for line in example.play.as_code().splitlines() if line)
         else:
             yield from _last_events(example, self._room)
-        yield f"    old: {example.difference.contrast.old}"
-        yield f"    new: {example.difference.contrast.new}"
+        yield f"old: {example.difference.contrast.old}"
+        yield f"new: {example.difference.contrast.new}"
 
     # --- Proof
 
@@ -169,6 +169,7 @@ class _Report:
             case Status.PROVED:
                 yield f"proved for {counted(proof.nodes, 'node')}: {obligations}"
                 yield _repeated(proof.obligations, proof.reused)
+                yield f"it leaves out {listed(proof.leaves_out)}"
             case Status.REFUTED:
                 assert proof.refutation is not None
                 yield f"refuted at {proof.refutation.call}"
@@ -207,11 +208,12 @@ class _Report:
             shown = gaps[: self._room and min(self._room, _MOST_GAPS)]
             yield from map(_gap, shown)
             if gaps[len(shown) :]:
-                yield f"  also {self._places(gaps[len(shown) :])}"
+                yield f"also {self._places(gaps[len(shown) :])}"
         elif reach.statements:
-            changed = f"{counted(reach.statements, 'changed statement')}"
-            branches = counted(reach.branches, "branch", "branches")
-            yield f"{changed} and {branches}: {'all that count' if exempt else 'all'} were reached"
+            changed = counted(reach.statements, "changed statement")
+            if reach.branches:
+                changed += f" and {counted(reach.branches, 'branch', 'branches')}"
+            yield f"{changed}: {'all that count' if exempt else 'all'} reached"
             if reach.only_proved:
                 yield f"{number(reach.only_proved)} of them only by the proof"
         else:
@@ -250,8 +252,6 @@ class _Report:
 
     def _not_covered(self) -> Iterator[str]:
         refactor = self._refactor
-        if refactor.proof.status is Status.PROVED:
-            yield f"in the proof: {', '.join(refactor.proof.leaves_out)}"
         if refactor.changes.removed and not refactor.is_same:
             yield "whether removed lines had run"
         if others := refactor.other_files:
@@ -284,9 +284,11 @@ class _Report:
             nodes = refactor.proof.nodes
             option = "" if nodes == PROOF_NODES else f" --nodes {nodes}"
             return f"ionian prove impl {self._campaign.subject.name}{option} (shows the details)"
-        if refactor.verdict == "inconclusive" and not self._campaign.stopped:
-            return "test these lines yourself, or try more --seeds" if refactor.counted_gaps else ""
-        return "add --full to see the run as Python" if refactor.behaviour.examples else ""
+        if self._room < _MOST_EVENTS or refactor.behaviour.examples:
+            return "add --full to see all, and each run as Python"
+        if refactor.counted_gaps and not self._campaign.stopped:
+            return "test these lines yourself, or try more --seeds"
+        return ""
 
 
 def _last_events(example: Example, room: int) -> Iterator[str]:
@@ -309,9 +311,9 @@ def _last_events(example: Example, room: int) -> Iterator[str]:
 def _repeated(obligations: int, reused: int) -> str:
     if not reused:
         return "all were proved now: no earlier proof in the cache still holds"
-    return f"{obligations - reused} were repeated; no change since their proof reaches the others"
+    return f"{obligations - reused} were repeated; no change reaches the {reused} in the cache"
 
 
 def _gap(gap: Gap) -> str:
     removed = ", now removed," if gap.is_removed else ""
-    return f"  {gap.file}:{gap.line}{removed} {_NEVER[gap.outcome]}: {gap.text}"
+    return f"{gap.file}:{gap.line}{removed} {_NEVER[gap.outcome]}: {gap.text}"

@@ -13,12 +13,17 @@ import pytest
 from ionian.cli.main import run
 from spec.deployed_raft import DeployedRaft
 from spec.raft import Raft
+from tests.conformance.against.repositories import Repository
 from tests.conformance.mutants import REPOSITORY
 from tests.docs.pages import assert_shown
 
 DOCUMENT = (REPOSITORY / "docs" / "check-a-refactor.md").read_text(encoding="utf-8")
 CORRECT, WRONG = re.findall(r"```diff\n(.*?)```", DOCUMENT, flags=re.DOTALL)
-CONFORMS, DIVERGES, FULL = re.findall(r"```text\n\$ ionian ([^\n]*)\n(.*?)```", DOCUMENT, flags=re.DOTALL)
+AGAINST, CONFORMS, DIVERGES, FULL = re.findall(r"```text\n\$ ionian ([^\n]*)\n(.*?)```", DOCUMENT, flags=re.DOTALL)
+
+
+def sides(change):
+    return ["".join(line[1:] + "\n" for line in change.splitlines() if line[0] == sign) for sign in "-+"]
 
 
 @pytest.fixture
@@ -28,7 +33,7 @@ def ionian(tmp_path):
     def refactored(change, arguments):
         shutil.copytree(REPOSITORY / "impl", tmp_path / "impl", ignore=shutil.ignore_patterns("__pycache__"), dirs_exist_ok=True)
         file = tmp_path / "impl" / "raft" / "quorum.py"
-        before, after = ("".join(line[1:] + "\n" for line in change.splitlines() if line[0] == sign) for sign in "-+")
+        before, after = sides(change)
         source = file.read_text()
         assert source.count(before) == 1, "the document shows the present code"
         file.write_text(source.replace(before, after))
@@ -38,6 +43,16 @@ def ionian(tmp_path):
         return found.returncode, found.stdout.replace(f"{REPOSITORY}/", "")
 
     return refactored
+
+
+@pytest.mark.long
+def test_the_correct_refactor_is_compared_proved_and_reached(tmp_path):
+    repository = Repository(tmp_path / "clone")
+    repository.edit("impl/raft/quorum.py", *sides(CORRECT))
+    arguments, shown = AGAINST
+    found = repository.ionian(arguments)
+    assert found.status == 0
+    assert_shown(re.sub(r"(?<=HEAD \()\w+", repository.git("rev-parse", "HEAD")[:8], shown), found.screen)
 
 
 @pytest.mark.slow

@@ -99,11 +99,15 @@ def test_a_renamed_field_keeps_the_proof_away_and_unreached_lines_decide(reposit
     repository.edit(PROPOSER, "_refusals", "_rejections")
     rare = "if self._wait == 5_000_000:\n            self._phase_2a()\n        self._wait -= 1"
     repository.edit(PROPOSER, "self._wait -= 1", rare)
+    repository.edit(PROPOSER, "is not bytes; encode", "is no bytes; encode")
+    repository.edit(PROPOSER, "self._wait = self.config.retry_ticks", "self._wait = 1")
     found = repository.ionian(QUICK)
     line = repository.line_of(PROPOSER, "5_000_000")
     assert found.status == 3
     assert "Proof does not apply to this code, so the rest decides" in found.text
     assert re.search("to do: .* conformance/paxos/proof/fields.py", found.text)
+    assert re.search(r"not reached, but only for invalid input: proposer.py:\d+ ", found.text)
+    assert "Behaviour differs" in found.text
     assert f"{PROPOSER}:{line} is never true: self._wait == 5000000" in found.text
     assert f"{PROPOSER}:{line + 1} never runs: self._phase_2a()" in found.text
     assert "INCONCLUSIVE no run or proof reached 2 changed lines" in found.text
