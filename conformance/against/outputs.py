@@ -141,6 +141,8 @@ def _contrast(verb: str, before: list[object], after: list[object]) -> Contrast:
         return Contrast(f"first {verb} {first[0]!r}", f"first {verb} {first[1]!r}")
     if only_old and only_new:
         only_old[0], only_new[0] = _narrowed(only_old[0], only_new[0])
+    else:
+        only_old, only_new = [*map(_abridged, only_old)], [*map(_abridged, only_new)]
     return Contrast(_in_words(verb, only_old), _in_words(verb, only_new))
 
 
@@ -161,6 +163,19 @@ def _narrowed(old: object, new: object) -> tuple[object, object]:
     before = {name: value for name, value in old.fields.items() if name not in same}
     after = {name: value for name, value in new.fields.items() if name not in same}
     return _Record(old.kind, before), _Record(new.kind, after)
+
+
+def _abridged(thing: object) -> object:
+    """A record without its zeros, and without empty runs of entries."""
+
+    def is_empty(value: object) -> bool:
+        if isinstance(value, _Record):
+            return [] in value.fields.values()
+        return type(value) is int and value == 0
+
+    if not isinstance(thing, _Record):
+        return thing
+    return _Record(thing.kind, {k: v for k, v in thing.fields.items() if not is_empty(v)})
 
 
 def _in_words(verb: str, things: list[object]) -> str:

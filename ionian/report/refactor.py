@@ -166,6 +166,9 @@ class _Report:
                 yield "not finished, because a run diverges"
             case Status.STOPPED:
                 yield f"stopped after {counted(proof.proved, 'obligation')}"
+            case Status.PROVED if self._is_brief:
+                left_out = listed(abridged(proof.leaves_out, 1))
+                yield f"proved for {counted(proof.nodes, 'node')}, but it leaves out {left_out}"
             case Status.PROVED:
                 yield f"proved for {counted(proof.nodes, 'node')}: {obligations}"
                 yield _repeated(proof.obligations, proof.reused)

@@ -15,6 +15,8 @@ from conformance.campaign import IMPLEMENTATIONS
 from conformance.making.limits import limits_restored
 from conformance.making.quorums import Weighted
 from impl.paxos import Accept, Accepted, Ballot
+from impl.raft import Entries
+from impl.raft.messages import AppendEntries
 from tests.conformance.against.repositories import ROOT
 
 FILES = {file: text for file, text in read_working_tree(ROOT).items() if file.startswith("impl/")}
@@ -171,3 +173,9 @@ def test_messages_differ_by_their_kind_and_their_order():
     found = contrast({"sends": [accept, accepted]}, {"sends": [accepted, accept]}, str)
     assert found.old.startswith("first sends Accept(")
     assert contrast({}, {"applies": [b"x"]}, str) == Contrast("does not", "applies b'x'")
+
+
+def test_a_message_that_one_side_lacks_is_shown_without_its_empty_fields():
+    heartbeat = AppendEntries(2, 1, 3, 0, 0, Entries(1, [], []), 5, 0)
+    found = contrast({"sends": [heartbeat]}, {"sends": []}, str)
+    assert found == Contrast("sends AppendEntries(term=2, leader_commit=5) to n3", "does not")
