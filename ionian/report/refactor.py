@@ -172,7 +172,7 @@ class _Report:
             case Status.PROVED:
                 yield f"proved for {counted(proof.nodes, 'node')}: {obligations}"
                 yield _repeated(proof.obligations, proof.reused)
-                yield f"it leaves out {listed(proof.leaves_out)}"
+                yield f"it leaves out {', '.join(proof.leaves_out)}"
             case Status.REFUTED:
                 assert proof.refutation is not None
                 yield f"refuted at {proof.refutation.call}"
