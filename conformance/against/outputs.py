@@ -87,7 +87,8 @@ def _if_any(thing: object) -> Sequence[object]:
 
 
 def _fields_of(thing: object) -> dict[str, object]:
-    names = _public_fields(type(thing))
+    kind: type = type(thing)
+    names = _public_fields(kind)
     return {name: getattr(thing, name) for name in names} if names else vars(thing)
 
 

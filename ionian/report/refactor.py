@@ -63,10 +63,11 @@ def check_refactor(
 def print_refactor(out: Console, refactor: Refactor, context: Context, *, full: bool) -> None:
     """Print the four answers and the verdict. Without `full`, they fit a small terminal."""
     # Lists give way, so that the verdict and all four answers stay on the screen.
-    for room in range(_MOST_EVENTS, 0, -1):
-        report = _Report(refactor, context, None if full else room)
-        if full or _height(report.print_all, out.width) <= SCREEN:
-            break
+    room = _MOST_EVENTS
+    report = _Report(refactor, context, None if full else room)
+    while not full and room > 1 and (excess := _height(report.print_all, out.width) - SCREEN) > 0:
+        room = max(1, room - excess)
+        report = _Report(refactor, context, room)
     report.print_all(out)
 
 

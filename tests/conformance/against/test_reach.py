@@ -84,6 +84,11 @@ def test_no_change(new):
     assert changed(NODE, new) == []
 
 
+def test_a_built_in_is_never_renamed():
+    old = function("x.min = min(x.values)")
+    assert changed(old, old.replace("min", "max")) == ["x.max = max(x.values)"]
+
+
 def test_a_function_that_moves_to_another_file_is_no_change():
     assert Changes(version(NODE), version("", clock=NODE), ()).added[0].text == "class Node:"
     assert len(Changes(version(NODE), version("", clock=NODE), ()).added) == 1
