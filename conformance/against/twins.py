@@ -157,7 +157,7 @@ class Twins:
                 for pair in zip(new["sends"], old["sends"], strict=True):
                     self._messages[id(pair[0])] = pair
         elif self._new_limit:
-            self._end(Obstacle(f"they make {self._new_limit} small, which the old code lacks"))
+            self._end(Obstacle(f"the old code lacks the limit {self._new_limit}"))
         else:
             self._end(Difference(describe_event(event, short=True), found))
 

@@ -113,7 +113,7 @@ def _print_events(out: Console, failure: Failure, most: int) -> None:
     play = failure.play
     settings = [item for item in play.settings.items() if item[0] not in (*play.make.brisk, *play.make.needed)]
     limits = [move[1:] for move in play.moves if move[0] == "limit"]
-    unusual = [_setting(name, value) for name, value in (*settings, *limits)]
+    unusual = [describe_setting(name, value) for name, value in (*settings, *limits)]
     while groups and room > bool(unusual):
         same = groups.pop()
         events += len(same)
@@ -132,7 +132,7 @@ def _print_events(out: Console, failure: Failure, most: int) -> None:
         put(out, line, 2)
 
 
-def _setting(name: str, value: object) -> str:
+def describe_setting(name: str, value: object) -> str:
     """A setting of a run. A limit without a name is called by its digits."""
     return f"{value} in place of {name}" if name.isdigit() else f"{name}={value!r}"
 

@@ -19,7 +19,7 @@ from conformance.against.refactor import PROOF_NODES, Refactor
 from conformance.campaign import Campaign
 from ionian.report.check import console, put, verdict_line
 from ionian.report.code_proof import line_ranges
-from ionian.report.conformance import SCREEN, print_failure
+from ionian.report.conformance import SCREEN, describe_setting, print_failure
 from model_check.behaviour.progress import live
 from model_check.behaviour.wording import abridged, counted, duration, listed, number
 
@@ -306,7 +306,7 @@ def _last_events(example: Example, room: int) -> Iterator[str]:
     yield f"a run {size}{', which ends' if groups[room:] else ''}:"
     settings = [item for item in play.settings.items() if item[0] not in play.make.brisk]
     limits = [move[1:] for move in play.moves if move[0] == "limit"]
-    if unusual := [f"{name}={value!r}" for name, value in (*settings, *limits)]:
+    if unusual := [describe_setting(name, value) for name, value in (*settings, *limits)]:
         yield f"  with {', '.join(unusual)}"
     for same in groups[-room:]:
         yield f"  {same[0]}" + (f", {len(same)} times" if same[1:] else "")

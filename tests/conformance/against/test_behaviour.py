@@ -148,7 +148,7 @@ def test_a_limit_that_only_the_new_code_has_is_not_blamed_on_the_change():
     behaviour, runs = compared("raft", ("MAX_BATCH_ENTRIES = 4096", "MAX_BATCH_ENTRIES = 1 << 40"))
     elected(runs).call([("limit", "MAX_BATCH_ENTRIES", 1), ("propose_batch", 1), ("calm", 4)])
     assert behaviour.differing == 0
-    assert [*behaviour.obstacles] == ["they make MAX_BATCH_ENTRIES small, which the old code lacks"]
+    assert [*behaviour.obstacles] == ["the old code lacks the limit MAX_BATCH_ENTRIES"]
 
 
 def test_a_setting_that_the_old_code_lacks_is_an_obstacle():

@@ -145,6 +145,17 @@ def test_a_run_that_diverges_is_reported_as_by_the_plain_command(repository):
     assert found.fits_the_screen()
 
 
+@pytest.mark.long
+def test_a_number_in_a_changed_function_is_made_small_despite_its_probes(repository):
+    compare = "return (last_term, last_index) >= "
+    rare = "if last_index - self.last_index > 10_000:\n            return True\n        "
+    repository.edit("impl/raft/log.py", compare, rare + compare)
+    found = repository.ionian("refine impl raft --against HEAD --seeds 1")
+    assert found.status == 1
+    assert "in place of 10000" in found.text
+    assert "DIVERGES" in found.text
+
+
 @pytest.mark.slow
 def test_a_revision_that_cannot_be_used_is_an_error(repository):
     repository.edit(PROPOSER, "import Machine", "import Engine")
