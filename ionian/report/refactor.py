@@ -112,7 +112,7 @@ class _Report:
         """If the screen is short of room, a long text is cut."""
         parts = [f"  {text}"]
         if self._room is not None:
-            most = 1 if self._room == 1 else 2
+            most = {1: 1, _MOST_EVENTS: 4}.get(self._room, 2)
             parts = textwrap.wrap(
                 parts[0], out.width, subsequent_indent=" " * 6, max_lines=most, placeholder=" ..."
             )
