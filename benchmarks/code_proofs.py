@@ -74,7 +74,9 @@ def _run(words: str, code: Path, cache: Path, checkout: Path = ROOT) -> Run:
         time.sleep(0.1)
     if child.returncode:
         raise BenchmarkError(f"ionian {words} ended with status {child.returncode}")
-    used = os.times().children_user - before.children_user
+    after = os.times()
+    used = after.children_user - before.children_user
+    used += after.children_system - before.children_system
     return Run(time.perf_counter() - began, used, memory)
 
 
@@ -118,12 +120,13 @@ def measure(checkout: Path, quick: bool) -> tuple[str, bool]:
     targets += _ratio("Paxos with 3 nodes, beside the random runs", 1 / 10, three, refine)
     targets += _ratio("Paxos with 5 nodes, beside the random runs", 3, five, refine)
     print_targets(targets)
+    baseline = "this checkout" if checkout == ROOT else "195e72b9"
     runs = {
         "`ionian prove impl raft`": raft,
         **{f"`{function}`": run for function, run in again.items()},
         "`ionian prove impl paxos`": three,
         "`ionian prove impl paxos --nodes 5`": five,
-        "for comparison, the random runs of Raft": refine,
+        f"the random runs of Raft, in {baseline}": refine,
     }
     rows = [
         (work, f"{run.seconds:.0f}", f"{run.processor_seconds:.0f}", f"{run.memory / 1e6:.0f} MB")

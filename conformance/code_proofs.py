@@ -18,6 +18,7 @@ from spec.language import IonianError
 
 PROVABLE: Final = ("raft", "paxos")
 """Each has its obligations in the folder `proof` of the package with its name."""
+DEFAULT_NODES: Final = 3
 SIZES: Final = range(1, 6)
 """The numbers of nodes for which there is a proof. Its paths multiply with each node."""
 
@@ -47,7 +48,7 @@ def _unreadable(name: str, nodes: int, doubt: Undecided) -> Subject:
 
 def prove_code(
     name: str,
-    nodes: int = 3,
+    nodes: int = DEFAULT_NODES,
     settings: Settings = Settings(),
     progress: Callable[[CodeProof], None] = lambda _: None,
 ) -> CodeProof:

@@ -6,6 +6,7 @@ import functools
 import os
 from collections import Counter
 from collections.abc import Callable
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -39,6 +40,8 @@ class ProveCommand(click.Command):
         **extra: Any,
     ) -> click.Context:
         """Use the command `prove impl` if the first argument is `impl`."""
+        if any(pair in (("impl", "raft"), ("impl", "paxos")) for pair in pairwise(args[1:])):
+            raise click.UsageError("write `impl` first: `ionian prove impl NAME`, then the options")
         if args[:1] != ["impl"]:
             return super().make_context(info_name, args, parent, **extra)
         from ionian.cli.prove_impl import prove_impl  # noqa: PLC0415  # another engine

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import math
 import os
 from pathlib import Path
 
 import click
 
-from conformance.code_proofs import PROVABLE, SIZES, prove_code
+from conformance.code_proofs import DEFAULT_NODES, PROVABLE, SIZES, prove_code
 from ionian.cli.files import json_option, write_json
 from ionian.report.check import console
 from ionian.report.code_proof import CodeProofResult, bars, count_of, print_code_proof
@@ -20,12 +21,23 @@ _USUAL_JOBS = 4
 _MOST_JOBS = 64
 
 
+class _Name(click.Choice[str]):
+    """The name of an implementation that has a proof."""
+
+    def convert(self, value: str, param: click.Parameter | None, ctx: click.Context | None) -> str:
+        """For the one that has none, the error says how to test it."""
+        if value.replace("_", "-") == "multi-paxos":
+            advice = "run `ionian refine impl multi-paxos`"
+            self.fail(f"multi-paxos has no proof of its code; {advice}", param, ctx)
+        return super().convert(value, param, ctx)
+
+
 @click.command("impl")
-@click.argument("name", type=click.Choice(PROVABLE), metavar="NAME")
+@click.argument("name", type=_Name(PROVABLE), metavar="NAME")
 @click.option(
     "--nodes",
     type=click.IntRange(SIZES[0], SIZES[-1]),
-    default=3,
+    default=DEFAULT_NODES,
     show_default=True,
     metavar="N",
     help="Size of the cluster. Each of its nodes is proved.",
@@ -36,7 +48,7 @@ _MOST_JOBS = 64
     metavar="N",
     help=f"Processes (default: one for each core, at most {_USUAL_JOBS}).",
 )
-@click.option("--fresh", is_flag=True, help="Also repeat what no change has reached.")
+@click.option("--fresh", is_flag=True, help="Ignore the cache, and prove everything again.")
 @click.option(
     "--timeout",
     type=click.FloatRange(0, 10**6, min_open=True),
@@ -75,8 +87,8 @@ def prove_impl(
 
     Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive.
     """
-    if timeout != timeout:  # noqa: PLR0124  # no range excludes it
-        raise click.BadParameter("nan is no number of seconds", param_hint="--timeout")
+    if math.isnan(timeout):  # no range excludes it
+        raise click.BadParameter("it must be a number above 0; got nan", param_hint="--timeout")
     workers = jobs or min(os.cpu_count() or 1, _USUAL_JOBS)
     settings = Settings(timeout=timeout, seed=seed, jobs=workers, fresh=fresh)
     errors = console(stderr=True)

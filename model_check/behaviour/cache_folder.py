@@ -1,4 +1,4 @@
-"""Where compiled programs are cached."""
+"""Where compiled programs and proved obligations are cached."""
 
 from __future__ import annotations
 

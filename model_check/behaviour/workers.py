@@ -98,27 +98,27 @@ class Worker(Generic[Job, Result]):
         with interrupts_held():
             self.process.start()
         theirs.close()
-        self.obligation: Job | None = None
+        self.job: Job | None = None
         self._lost = lost
         self._began = 0.0
 
-    def give(self, obligation: Job) -> None:
+    def give(self, job: Job, /) -> None:
         """Send the process a job. `take` returns the result."""
-        self.obligation, self._began = obligation, time.perf_counter()
+        self.job, self._began = job, time.perf_counter()
         # If the process has died, `take` reports it.
         with suppress(BrokenPipeError):
-            self.pipe.send(obligation)
+            self.pipe.send(job)
 
     def take(self) -> Result:
         """The result. Raises the IonianError of the process, if it has had one."""
-        assert self.obligation is not None
-        obligation, self.obligation = self.obligation, None
+        assert self.job is not None
+        job, self.job = self.job, None
         try:
             found = self.pipe.recv()
         except (EOFError, ConnectionError):
             self.process.join()
             reason = f"the solver's process ended ({_ending(self.process.exitcode)})"
-            return self._lost(obligation, reason, time.perf_counter() - self._began)
+            return self._lost(job, reason, time.perf_counter() - self._began)
         if isinstance(found, IonianError):
             raise found
         return cast("Result", found)
@@ -146,7 +146,7 @@ def share(
         for _ in range(min(count, len(jobs))):
             workers.append(new_worker())
             workers[-1].give(waiting.pop())
-        while busy := [w for w in workers if w.obligation is not None]:
+        while busy := [w for w in workers if w.job is not None]:
             ready = wait([w.pipe for w in busy])
             for worker in [w for w in busy if w.pipe in ready]:
                 yield worker.take()

@@ -55,6 +55,15 @@ class Worker(workers.Worker[Obligation, Discharge]):
     def __init__(self, task: Task) -> None:
         super().__init__(partial(_begin, task), _lost)
 
+    @property
+    def obligation(self) -> Obligation | None:
+        """The one that it is working on."""
+        return self.job
+
+    def give(self, obligation: Obligation) -> None:
+        """Send the process an obligation. `take` returns the outcome."""
+        super().give(obligation)
+
 
 def discharge_all(task: Task, obligations: Sequence[Obligation], jobs: int, progress: Callable[[Discharge], None]) -> None:
     """Discharge obligations in several processes. `progress` receives each outcome as it comes. No process outlives the call."""

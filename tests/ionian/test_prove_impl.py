@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import json
+import multiprocessing
 import os
 import shutil
+import signal
 import subprocess
 import sys
+import threading
 from pathlib import Path
 
 import pytest
@@ -14,7 +17,8 @@ import pytest
 import ionian
 from conformance.code_proofs import prove_code, repeat
 from ionian.cli.main import run
-from ionian.report.code_proof import bars, line_ranges
+from ionian.report.code_proof import CodeProofResult, bars, line_ranges
+from model_check.symbolic.proving.obligations import Settings
 
 ROOT = Path(__file__).parents[2]
 
@@ -70,7 +74,7 @@ def test_a_failure_has_status_1_and_python_that_repeats_it(tmp_path):
     assert "it may be unreachable" in story
     assert "REFUTED  impl/paxos at node 1 of 2: acceptor, Prepare" in story
     assert json.loads((tmp_path / "result.json").read_text())["reproduction"] == code
-    assert "AssertionError: The spec's step `phase_1b` is possible" in python("-c", code).stderr
+    assert "AssertionError: This claim fails: The spec's step `phase_1b` is possible" in python("-c", code).stderr
 
 
 @pytest.mark.slow
@@ -79,18 +83,19 @@ def test_python_without_a_model_has_status_3_with_its_line(tmp_path):
     line = (tmp_path / "impl/paxos/acceptor.py").read_text().splitlines().index("        print(vote)") + 1
     assert ended.returncode == 3, ended.stderr
     assert f"impl/paxos/acceptor.py:{line}: `print` has no model" in ended.stdout
-    assert "to do: write it in plainer Python" in ended.stdout
-    assert ended.stdout.endswith("INCONCLUSIVE  impl/paxos: 2 of 34 obligations are open\n")
+    assert "to do: remove it, or write it in Python that has a model" in ended.stdout
+    assert ended.stdout.endswith("INCONCLUSIVE  impl/paxos: 2 of 36 obligations are open\n")
 
 
 @pytest.mark.parametrize(
     ("words", "message"),
     [
-        (["multi-paxos"], "'multi-paxos' is not one of 'raft', 'paxos'"),
+        (["multi-paxos"], "run `ionian refine impl multi-paxos`"),
+        (["raft2"], "'raft2' is not one of 'raft', 'paxos'"),
         ([], "Missing argument 'NAME'"),
         (["raft", "--nodes", "6"], "6 is not in the range 1<=x<=5"),
         (["raft", "--jobs", "0"], "0 is not in the range"),
-        (["raft", "--timeout", "nan"], "nan is no number of seconds"),
+        (["raft", "--timeout", "nan"], "it must be a number above 0; got nan"),
         (["raft", "--json", "/no/such/folder/x.json"], "cannot be written"),
     ],
 )
@@ -116,7 +121,7 @@ def test_a_state_outside_the_invariant_repeats_nothing():
         repeat("paxos", 3, 1, "Prepare", {})
 
 
-def test_each_node_has_a_bar():
+def test_the_bars_and_the_report_of_an_interrupted_proof():
     shown = []
 
     def note(proof):
@@ -124,8 +129,34 @@ def test_each_node_has_a_bar():
         if proof.outcomes:
             raise KeyboardInterrupt
 
-    prove_code("paxos", 2, progress=note)
-    assert shown[-1] == [f"node 1 [##{'.' * 38}] 1 of 17 obligations", f"node 2 [{'.' * 40}] 0 of 17 obligations"]
+    result = CodeProofResult(prove_code("paxos", 2, Settings(seed=7), note))
+    assert shown[-1][:2] == [
+        f"node 1 [#{'.' * 19}] 1 of 18; next: acceptor, Accept",
+        f"node 2 [{'.' * 20}] 0 of 18; next: acceptor, Prepare",
+    ]
+    assert str(result).startswith("INCONCLUSIVE  impl/paxos: interrupted; 35 of 36 obligations are open\n")
+    assert "next: ionian prove impl paxos --nodes 2 --seed 7 (" in str(result)
+    assert result.to_json()["unfinished"][0] == {"call": "acceptor, Accept", "node": 1}
+
+
+@pytest.mark.slow
+def test_a_worker_that_dies_leaves_its_obligation_open():
+    others = set(multiprocessing.active_children())
+
+    def kill_the_worker(proof):
+        if len(proof.outcomes) == 1:
+            (worker,) = set(multiprocessing.active_children()) - others
+            os.kill(worker.pid, signal.SIGSTOP)  # so it gets the next obligation, and never answers
+            threading.Timer(0.2, worker.kill).start()
+
+    proof = prove_code("paxos", 1, Settings(jobs=1), kill_the_worker)
+    assert (proof.verdict, len(proof.outcomes)) == ("inconclusive", 18)
+    assert "process ended (SIGKILL" in next(iter(proof.doubts)).reason
+
+
+def test_options_stand_after_impl(capsys):
+    assert run(["prove", "--jobs", "2", "impl", "raft"]) == 2
+    assert "write `impl` first" in capsys.readouterr().err
 
 
 def test_lines_are_listed_as_ranges():

@@ -165,7 +165,7 @@ class Scene:
     def show(self, label: str) -> None:
         """The fields that the protocol has, in a replay."""
         found = vars(self.w.machine)
-        now.run.show(label, lambda: "\n".join(f"{n} = {found[n]}" for n in _SHOWN if found.get(n)))
+        now.run.show(label, lambda: _described(found))
 
     def check_shapes(self) -> None:
         """Raises Undecided unless this is again a machine that a scene could begin with."""
@@ -200,6 +200,12 @@ class Scene:
         if chosen is not before and (found := resolve(chosen)) is not None:
             is_chosen = w.spec.holds("chosen_in", w.names.ballot(found.ballot), found.value)
             now.run.claim("A quorum has voted for the chosen value in one ballot.", is_chosen)
+
+
+def _described(found: dict[str, object]) -> str:
+    is_accepting = found.get("phase") is Phase.ACCEPTING
+    names = [name for name in _SHOWN if found.get(name) or (name == "_proposed" and is_accepting)]
+    return ", ".join(f"{name}={found[name]}" for name in names)
 
 
 def on_disk(machine: Any) -> object:

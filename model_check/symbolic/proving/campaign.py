@@ -31,7 +31,7 @@ def prove_all(
     subject = load()
     program = Program(subject.package)
     cache = Cache(program, subject, settings.seed)
-    proof = CodeProof(subject, settings)
+    proof = CodeProof(subject, settings=settings, began=began)
     lines = _lines_of(program)  # now, because the user may edit the files while the proof runs
     may_reuse = lines is not None and program.is_transparent and not settings.fresh
     due = []
@@ -68,7 +68,7 @@ def _outcomes(
 
     def lost(number: int, reason: str, seconds: float) -> Outcome:
         obligation = subject.obligations[number]
-        doubt = Doubt(reason, "start again with more free memory")
+        doubt = Doubt(reason, "start again with more free memory", is_open_claim=True)
         return Outcome(obligation.name, obligation.node, seconds=seconds, doubts=[doubt])
 
     begin = partial(_begin, load, settings, _identity(program, subject))

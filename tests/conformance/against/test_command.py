@@ -198,8 +198,8 @@ def test_an_interrupt_ends_the_proof_too(tmp_path):
     ("doubt", "status"),
     [
         (Doubt("`heapq.heappush` has no model", "write it more plainly"), Status.NOT_APPLICABLE),
-        (Doubt("Z3 gives no answer in 60 s", "raise --timeout"), Status.OPEN),
-        (Doubt("not shown, and no counterexample replays: A claim.", "look"), Status.OPEN),
+        (Doubt("Z3 gives no answer in 60 s", "raise --timeout", is_open_claim=True), Status.OPEN),
+        (Doubt("not shown: A claim.", "look", is_open_claim=True), Status.OPEN),
     ],
 )
 def test_only_a_doubt_about_a_claim_keeps_the_verdict_from_green(doubt, status):

@@ -134,13 +134,31 @@ IN_RAFT = [
         "a read is answered a round early",
         Edit("raft.reads", "if read_round > confirmed:", "if read_round > confirmed + 1:"),
         "advance, leading",
-        "read",
+        "a read needs",
     ),
     Mistake(
         "a storage keeps one replaced entry",
         Edit("raft.storage", "if keep != len(self._terms):", "if keep + 1 != len(self._terms):"),
         "ready, not leading",
         "a write ends with the log on disk",
+    ),
+    Mistake(
+        "a message of term 0 erases the vote",
+        Edit("raft.core", "        check(message)\n", "        if message.term == 0:\n            self.voted_for = None\n        check(message)\n"),
+        "Proposal, not leading",
+        "The node's vote is the spec's",
+    ),
+    Mistake(
+        "a vote for another node counts",
+        Edit("raft.core", "if message.receiver != self.id:", "if message.receiver != self.id and kind is not VoteReply:"),
+        "VoteReply, not leading",
+        "leader needs a majority of votes",
+    ),
+    Mistake(
+        "a new storage has a vote",
+        Edit("raft.storage", "self._hard_state = HardState()", "self._hard_state = HardState(0, 1)"),
+        "new_storage",
+        "A Ready brings the term and the vote to the storage",
     ),
 ]
 IN_PAXOS = [
@@ -162,6 +180,22 @@ IN_PAXOS = [
         Edit("paxos.proposer", "ProposerState(self.ballot.round)", "ProposerState(min(self.ballot.round, 10_000))"),
         "proposer, tick",
         "The spec can send the same Prepare",
+    ),
+    Mistake(
+        "a vote joins the Ready in flight",
+        Edit(
+            "paxos.acceptor",
+            "        self._outbox += [",
+            "        box = self._outbox if self._handed_over is None else self._handed_over.messages\n        box += [",
+        ),
+        "acceptor, Accept",
+        "A message waits for the next Ready",
+    ),
+    Mistake(
+        "a new acceptor has made a promise",
+        Edit("paxos.acceptor", "AcceptorState() if state", "AcceptorState(Ballot(9, 1)) if state"),
+        "first start",
+        "The acceptor's `max_bal` is the spec's",
     ),
 ]
 
@@ -190,9 +224,67 @@ def test_a_mistake_is_refuted(mistake):
         claim = proof.refuted.counterexample.claim
         with pytest.raises(AssertionError) as repeated:
             exec(reproduction(proof), {})
-    assert str(repeated.value).startswith(claim.sentence)
+    assert str(repeated.value).startswith(f"This claim fails: {claim.sentence}")
     assert mistake.broken in f"{claim.sentence} {claim.rule}", report
     exec(reproduction(proof), {})  # the unchanged code passes the same call
     story = report.partition("\n\n")[2].splitlines()
     assert len(story) < 24, report
     assert max(map(len, report.splitlines())) <= 80, report
+
+
+_VOTE = "    node.send_after_write(VoteReply(node.current_term, node.id, m.sender, granted, False))"
+_BATCH = "        inflight.append(p.next_index - 1)\n"
+BEYOND_THE_MODELS = [
+    Mistake(
+        "a stranger's vote request is granted",
+        Edit("raft.core", "if message.sender not in self._peers and", "if message.sender not in self._peers and message.sender != 4 and"),
+        "RequestVote, not leading",
+        "Raft.voted_for may hold a value outside its shape",
+    ),
+    Mistake(
+        "two records are the same object",
+        Edit("raft.core", "hard_state.current_term == self.current_term and", "hard_state is self._handed_hard_state and"),
+        "advance, not leading",
+        "`is` between equal records",
+    ),
+    Mistake(
+        "the storage has a certain class",
+        Edit("raft.state", "        self.log = Log(", "        self.voted_for = None if type(storage) is Log else self.voted_for\n        self.log = Log("),
+        "start",
+        "the class of an object from the caller",
+    ),
+    Mistake(
+        "the storage has a private field",
+        Edit("raft.state", "        self.log = Log(", "        if not storage._terms:\n            self.voted_for = None\n        self.log = Log("),
+        "start",
+        "`._terms` is no method of `Storage`",
+    ),
+    Mistake(
+        "the columns of a new storage are one list",
+        Edit("raft.storage", "self._commands: list[bytes] = []", "self._commands = self._terms"),
+        "new_storage",
+        "are the same object",
+    ),
+    Mistake(
+        "a reply changes after a loop",
+        Edit("raft.election", _VOTE, _VOTE + "\n    for _ in node.log._terms:\n        pass\n    node.outbox_after_write[-1].vote_granted = True"),
+        "RequestVote, not leading",
+        "VoteReply.vote_granted changes",
+    ),
+    Mistake(
+        "an inner loop changes what the outer one keeps",
+        Edit("raft.replication", _BATCH, _BATCH + "        for q in node.followers:\n            q.flow = PROBE\n"),
+        "ready, leading",
+        "a loop without a bound changes a Progress.flow",
+        mark="long",
+    ),
+]
+"""The proof's own objects and loops differ from real ones here, so no path would show a mistake."""
+
+
+@pytest.mark.parametrize("mistake", [_case(mistake) for mistake in BEYOND_THE_MODELS])
+def test_code_that_could_tell_a_proof_from_a_real_run_is_not_proved(mistake):
+    with edited(mistake.edit):
+        proof = prove_calls("raft", mistake.call)
+    assert proof.verdict == "inconclusive"
+    assert any(mistake.broken in doubt.reason for doubt in proof.doubts), proof.doubts

@@ -6,8 +6,9 @@ import pytest
 
 from conformance.code_proofs import PROVABLE, subject_of
 from ionian.report.code_proof import CodeProofResult
-from tests.conformance.mutants import everyone, named
+from tests.conformance.mutants import everyone
 from tests.conformance.proof.editing import prove_calls
+from tests.conformance.reported_mutants import BELIEFS_AND_TIMERS
 
 IN_RAFT = {
     "AppendEntries, leading": [
@@ -25,6 +26,7 @@ IN_RAFT = {
         "a candidate does not step down for the leader of its term",
     ],
     "AppendReply, leading": [
+        "any reply confirms the latest round of reads",
         "AppendReply of an earlier term is accepted",
         "an old AppendReply lowers match_index",
     ],
@@ -60,6 +62,7 @@ IN_RAFT = {
         "pre-votes count as votes",
     ],
     "VoteReply, not leading": [
+        "match_index outlives the term",
         "a candidate counts a vote of an earlier term",
         "a candidate leads with one vote too few",
         "a new leader answers reads before its first entry is committed",
@@ -98,6 +101,7 @@ IN_RAFT = {
         "committed entries beyond the first batch are never applied",
     ],
     "report_snapshot, leading": [
+        "a delivered snapshot counts as acknowledged",
         "probing a follower resets its match_index",
     ],
     "start": [
@@ -140,6 +144,7 @@ IN_PAXOS = {
 }
 WITH_FOUR_NODES = {"half of the acceptors count as a quorum"}
 LEFT_OPEN = {
+    "match_index outlives the term",
     "a candidate leads with one vote too few",
     "an election after a transfer does not raise the term",
     "one follower is enough to confirm a read",
@@ -152,6 +157,11 @@ OUT_OF_SCOPE = {
     "progress and timers": [
         "a pre-vote request raises the receiver's term",
         "a pre-candidate raises its own term",
+        "a pre-vote for an earlier term counts",
+        "a refusal keeps the election timer running",
+        "any vote request restarts the election timer",
+        "a refused candidate of a later term restarts the election timer",
+        "a former leader restarts the election timer",
         "the election timer is not reset",
         "probing a follower never reaches the matching entry",
         "each acknowledgement renews the patience of a transfer",
@@ -175,7 +185,8 @@ OUT_OF_SCOPE = {
     ],
     "quorums other than majorities": ["a part of a listed quorum counts as a quorum"],
 }
-"""Those of `reported_mutants.py` are about members and leases."""
+PLANTED = [*[m for m in everyone() if m.package in PROVABLE], *BELIEFS_AND_TIMERS]
+"""The other mistakes of `reported_mutants.py` need changes of members, or leases."""
 CASES = [
     (package, call, name)
     for package, table in (("raft", IN_RAFT), ("paxos", IN_PAXOS))
@@ -186,7 +197,7 @@ CASES = [
 
 def test_each_mistake_is_tried_or_lies_in_a_part_that_the_verdict_leaves_out():
     listed = [name for *_, name in CASES] + [name for names in OUT_OF_SCOPE.values() for name in names]
-    assert sorted(listed) == sorted(m.name for m in everyone() if m.package in PROVABLE)
+    assert sorted(listed) == sorted(m.name for m in PLANTED)
     assert set(OUT_OF_SCOPE) <= {part for name in PROVABLE for part in subject_of(name, 3).leaves_out}
 
 
@@ -194,7 +205,7 @@ def test_each_mistake_is_tried_or_lies_in_a_part_that_the_verdict_leaves_out():
 @pytest.mark.planted
 @pytest.mark.parametrize(("package", "call", "name"), CASES, ids=[name for *_, name in CASES])
 def test_a_planted_mistake_is_not_proved(package, call, name):
-    mistake = named(name, package)
+    (mistake,) = [m for m in PLANTED if (m.package, m.name) == (package, name)]
     with mistake.in_place():
         proof = prove_calls(package, call, nodes=4 if name in WITH_FOUR_NODES else mistake.nodes)
     assert proof.verdict == ("inconclusive" if name in LEFT_OPEN else "refuted"), str(CodeProofResult(proof))

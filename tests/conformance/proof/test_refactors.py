@@ -2,6 +2,14 @@
 
 from __future__ import annotations
 
+import os
+import re
+import shutil
+import subprocess
+import sys
+import textwrap
+from pathlib import Path
+
 import pytest
 
 from conformance.code_proofs import PROVABLE, subject_of
@@ -14,6 +22,7 @@ from model_check.symbolic.values.signals import Claim
 from proofs import shipped_proof
 from tests.conformance.proof.editing import Edit, edited, prove_calls
 
+ROOT = Path(__file__).parents[3]
 ELECTIONS = [
     Edit("raft.election", "node.voted_for in (None, m.sender)", "(node.voted_for is None or node.voted_for == m.sender)"),
     Edit(
@@ -82,7 +91,6 @@ def test_the_other_sizes_are_proved(name, nodes):
 
 
 def test_a_field_needs_only_its_shape(monkeypatch):
-    """As proofs/code.md says."""
     from conformance.paxos.proof import fields
     from model_check.symbolic.shapes import NUMBER
 
@@ -121,3 +129,50 @@ def test_a_claim_names_only_rules_of_its_spec():
     }
     for name, found in claims.items():
         assert {claim.rule for claim in found} - {""} <= set(subject_of(name, 3).rules)
+
+
+def _ionian(folder, *words):
+    environment = os.environ | {"PYTHONPATH": f"{folder}{os.pathsep}{ROOT}"}
+    command = [sys.executable, "-m", "ionian", *words]
+    return subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
+
+
+def _copy_with(folder, *edits):
+    for package in ("impl", "conformance"):
+        if not (folder / package).exists():
+            shutil.copytree(ROOT / package, folder / package, ignore=shutil.ignore_patterns("__pycache__"))
+    for file, old, new in edits:
+        assert old in (folder / file).read_text()
+        (folder / file).write_text((folder / file).read_text().replace(old, new))
+
+
+@pytest.mark.long
+def test_the_manual_adds_a_field(tmp_path):
+    (clause,) = re.findall(r"```python\n(.*?)```", (ROOT / "proofs/code.md").read_text(), flags=re.DOTALL)
+    won = "    node.take_role(LEADER, node.id)\n"
+    _copy_with(
+        tmp_path,
+        ("impl/raft/state.py", '        "followers",\n', '        "followers",\n        "elections_won",\n'),
+        ("impl/raft/state.py", "        self.ignored_messages = 0\n", "        self.ignored_messages = self.elections_won = 0\n"),
+        ("impl/raft/election.py", won, won + "    node.elections_won += 1\n"),
+    )
+    ended = _ionian(tmp_path, "prove", "impl", "raft", "--nodes", "1")
+    assert ended.returncode == 3
+    assert re.match(r"impl/raft/state.py:\d+: Raft has the field `elections_won`", ended.stdout)
+    _copy_with(
+        tmp_path,
+        ("conformance/raft/proof/fields.py", '"timeout": NUMBER,', '"timeout": NUMBER, "elections_won": NUMBER,'),
+        ("conformance/raft/proof/invariant.py", "BUILT = (", textwrap.dedent(clause) + "\n\nBUILT = ("),
+    )
+    assert _ionian(tmp_path, "prove", "impl", "raft", "--nodes", "1").returncode == 0
+
+
+@pytest.mark.slow
+def test_a_renamed_class_leaves_the_proof_open_and_the_runs_right(tmp_path):
+    _copy_with(tmp_path, *[(f"impl/raft/{file}.py", "Flow", "Mode") for file in ("progress", "replication")])
+    ended = _ionian(tmp_path, "prove", "impl", "raft", "--jobs", "1")
+    assert ended.returncode == 3
+    assert re.match(r"conformance/raft/proof/\w+.py:\d+: the proof raises ImportError", ended.stdout)
+    ended = _ionian(tmp_path, "refine", "impl", "raft", "--seed", "3")
+    assert ended.returncode == 0
+    assert "cannot import name 'Flow'" in " ".join(ended.stdout.split())

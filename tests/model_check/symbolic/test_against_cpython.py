@@ -39,7 +39,8 @@ FORMS = {
         "(L + L)", "L[I:I]", "L[I:]", "L[:I]", "L[:]", "L[:o]", "([I] * I)", "[x + I for x in L]",
         "list(reversed(L))", "list(range(I, I))", "list(range(I, I, -2))", "list(L)", "sorted(S)",
         "(L if B else L)", "(L or L)", "[i + x for i, x in enumerate(L, I)]", "[I, I, I]",
-        "list(map(abs, L))", "sorted([I, *(n + 1 for n in S)])", "sorted([*S, *d])", "sorted([I, I], reverse=True)",
+        "list(map(abs, L))", "[*L, I, *L]", "[x - y for x, y in zip(reversed(xs), ys)]",
+        "sorted([I, *(n + 1 for n in S)])", "sorted([*S, *d])", "sorted([I, I], reverse=True)",
     ],
     "S": [
         "(S | S)", "(S & S)", "(S - S)", "{n for n in S if n > I}", "(d.keys() - S)", "set(d)",
@@ -54,6 +55,7 @@ FORMS = {
         "d[K] += I", "del d[K]", "a = d.pop(K, I)", "b = d.setdefault(K, I)", "d.clear()",
         "box.n = I", "if B: box.n = I", "if B: X\nelse: X", "box.raise_to(I)", "assert B",
         "if B: box.raise_to(I)", "for n in S: a += n", "for n in (1, 2): X",
+        "z = zip(xs, ys); xs.append(I); ys = [x + y for x, y in z]",
         "try: a = L[I]\nexcept IndexError: X",
     ],
 }  # fmt: skip
@@ -75,7 +77,7 @@ def find(values, wanted) -> int:
 def run(a, b, k, p, o, xs, ys, s, t, d):
     box = Box(a)
 {body}
-    return a, b, p, o, xs, ys, xs is ys, s, t, d, box.n, {last}
+    return a, b, p, o, xs, ys, s, t, d, box.n, {last}
 """
 
 

@@ -6,6 +6,8 @@ import os
 import sys
 from contextlib import contextmanager
 from functools import partial
+from itertools import combinations
+from pathlib import Path
 
 import pytest
 
@@ -16,7 +18,7 @@ from model_check.symbolic.proving.obligations import Obligation, Settings, Subje
 from model_check.symbolic.shapes import CONSTANT, NUMBER, AtLeast, ListOf, Objects, Shaped
 from model_check.symbolic.values.lists import length
 from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import number
+from model_check.symbolic.values.terms import any_of, number
 from spec.language import IonianError
 from tests.model_check.symbolic.programs import imported
 
@@ -108,6 +110,8 @@ def test_a_correct_program_is_proved(prove):
         "if any(x == 9 for x in self.items[2:]): del self.items[0]",
         "for x in self.items:\n    if x > item: return self.items.append(x)",
         "self.items[0]",
+        "xs = self.items[:]\npairs = enumerate(xs)\nxs.append(0)\n"
+        "if any(i == self.count > 30 for i, _ in pairs): self.count += 1",
         "assert item != 2**40",
         "while self.count > 3:\n    self.count -= 1\n    break",
     ],
@@ -134,18 +138,21 @@ LEFT_OPEN = {
     "a library": (WRONG_LATER.format("math.isqrt(self.count) == 99"), "`isqrt` has no model"),
     "an address": (WRONG_LATER.format("id(item) == 5"), "`id` has no model"),
     "a float": (WRONG_LATER.format("item > 1.5"), "arithmetic with a float has no model"),
-    "a division": (WRONG_LATER.format("item / 2 == 9"), "`truediv` of a symbolic int"),
-    "bits": (WRONG_LATER.format("item & 64"), "`and` of a symbolic int has no model"),
-    "a number's text": (WRONG_LATER.format("str(item) == '77'"), "`eq` of a symbolic str"),
+    "a division": (WRONG_LATER.format("item / 2 == 9"), "`/` of a symbolic int"),
+    "bits": (WRONG_LATER.format("item & 64"), "`&` of a symbolic int has no model"),
+    "a number's text": (WRONG_LATER.format("str(item) == '77'"), "`==` of a symbolic str"),
     "a formatted number": (WRONG_LATER.format("len(f'{item}') == 9"), "of a symbolic str"),
     "identity of numbers": (WRONG_LATER.format("item is self.count"), "`is` between numbers"),
     "a set of any size": (WRONG_LATER.format("len(set(self.items)) == 9"), "a set of any size"),
     "a caught TypeError": ("try: len(None)\nexcept TypeError: pass", "catches a TypeError"),
-    "a caught signal": ("try: item / 2\nexcept BaseException: pass", "`truediv` of a symbolic"),
+    "a caught signal": ("try: item / 2\nexcept BaseException: pass", "`/` of a symbolic"),
     "finally": ("try: item / 2\nfinally: return", "`finally` has no model"),
     "with": ("with open('x'): pass", "`with open('x')` has no model"),
     "an import": ("import os", "`import os` has no model"),
     "a loop with an effect": ("for x in self.items: self.count += x", "a loop without a bound"),
+    "a lazy function in a loop": ("for d in (item for _ in self.items): item += d", "a computed iterator"),
+    "a list that changes in reverse": ("r = reversed(self.items)\nself.items.append(1)\nlist(r)", "while `reversed` reads"),
+    "identity of tuples": (WRONG_LATER.format("(item,) is (self.count,)"), "`is` between equal records"),
     "recursion": ("self.add(item)", "recurses without a bound"),
     "another type": ("self.count = True", "Tally.count may hold a value outside its shape"),
 }
@@ -161,20 +168,39 @@ def test_python_without_a_model_is_inconclusive(prove, add, reason):
     assert "program_" in doubt.place
 
 
+EACH = "class Box:\n    def __init__(self, xs):\n        self.xs = xs\n    def __iter__(self):\n        for x in self.xs:\n            yield x"
+
+
 @pytest.mark.parametrize(
-    ("more", "add"),
+    ("more", "add", "reason"),
     [
-        ("def note(item, seen=[]):\n    seen.append(item)", "note(item)"),
+        ("def note(item, seen=[]):\n    seen.append(item)", "note(item)", "`list.append`"),
         ("def _make():\n    n = 0\n    def tick():\n        nonlocal n\n        n += 1\n"
-         "    return tick\ntick = _make()", "tick()"),
-        ("ids = iter(range(5))", "next(ids)"),
-        ("@functools.cache\ndef slow(n):\n    return n", "slow(1)"),
-        ("class Other:\n    n = 0\nother = Other()", "other.n += 1"),
-        ("def helper():\n    pass", "helper.calls = 1"),
+         "    return tick\ntick = _make()", "tick()", "`nonlocal n`"),
+        ("ids = iter(range(5))", "next(ids)", "is an iterator"),
+        ("@functools.cache\ndef slow(n):\n    return n", "slow(1)", "`slow` has no model"),
+        ("class Other:\n    n = 0\nother = Other()", "other.n += 1", "Other.n changes"),
+        ("def helper():\n    pass", "helper.calls = 1", "helper.calls changes"),
+        (EACH, "for _ in Box(self.items): item += 1", "in a generator"),
     ],
 )  # fmt: skip
-def test_a_hidden_state_is_inconclusive(prove, more, add):
-    assert prove(more=more, add=add).verdict == "inconclusive"
+def test_a_hidden_state_is_inconclusive(prove, more, add, reason):
+    proof = prove(more=more, add=add)
+    assert proof.verdict == "inconclusive"
+    assert reason in next(iter(proof.doubts)).reason
+
+
+def test_code_that_loops_for_ever_in_a_replay_gets_a_verdict(prove):
+    assert prove(add="while item == 0:\n    pass\nself.count += 1").verdict == "refuted"
+
+
+def test_a_file_that_is_edited_during_the_proof_changes_no_verdict(tmp_path):
+    with tally(tmp_path) as module:
+
+        def edit(proof):
+            Path(module.__file__).write_text("# a new line\n" + Path(module.__file__).read_text())
+
+        assert prove_all(subject, Settings(), edit).reached
 
 
 def test_python_without_a_model_counts_only_where_a_path_reaches_it(prove):
@@ -192,11 +218,17 @@ def test_an_unknown_field_is_inconclusive_at_its_line(prove):
     assert doubt.advice == "add a shape"
 
 
+def test_a_field_of_another_form_refutes_nothing(prove):
+    proof = prove(init="self.count = [0]", add="self.count[0] += 1\nreturn self.items.append(item)")
+    assert proof.verdict == "inconclusive"
+    assert [d.reason for d in proof.doubts] == ["Tally.count begins with a value outside its shape"]
+
+
 def test_a_field_that_is_gone_matters_only_if_the_proof_reads_it(prove, monkeypatch):
     monkeypatch.setitem(FIELDS, "hits", NUMBER)
     assert prove()
     (doubt,) = prove(init="self.visits = 0").doubts
-    assert doubt.reason.endswith("if it was `hits`, rename it in all files of the proof")
+    assert "It lacks `hits`: after a rename" in doubt.reason
     (doubt,) = prove(partial(subject, lambda tally: tally.hits), Settings(fresh=True)).doubts
     assert "has no attribute 'hits'" in doubt.reason
 
@@ -220,9 +252,18 @@ def test_an_open_query_is_inconclusive(prove):
         x, y, z = (number(name, 1) for name in "xyz")
         now.run.claim("No cube is a sum of two.", x * x * x + y * y * y != z * z * z)
 
-    proof = prove(partial(subject, cubes), Settings(timeout=0.05))
+    proof = prove(partial(subject, cubes))
     assert proof.verdict == "inconclusive"
-    assert {doubt.advice for doubt in proof.doubts} == {"raise --timeout"}
+    assert {doubt.advice for doubt in proof.doubts} == {"multiply numbers only by constants"}
+
+
+def test_a_query_that_takes_too_long_is_inconclusive(prove):
+    def pigeons(tally):
+        holes = [number(f"hole of {i}", 1, 14) for i in range(15)]
+        now.run.claim("Two share a hole.", any_of(*[a == b for a, b in combinations(holes, 2)]))
+
+    proof = prove(partial(subject, pigeons), Settings(timeout=0.05))
+    assert {(doubt.advice, doubt.is_open_claim) for doubt in proof.doubts} == {("raise --timeout", True)}
 
 
 def test_too_many_paths_are_inconclusive(prove, monkeypatch):
@@ -275,6 +316,15 @@ def test_a_second_proof_repeats_only_what_a_change_reaches(prove):
     [
         ({}, {"add": "self.count += 1"}),
         ({}, {"more": "STEP = 2"}),
+        *[
+            tuple({"add": add, "more": more.format(n)} for n in (0, 1))
+            for more, add in [
+                ("BAD = range({})", "self.count += item in BAD"),
+                ("import types\nEXTRA = types.SimpleNamespace(n={})", "self.count += EXTRA.n"),
+                ("KINDS = str | [bytes, int][{}]", "self.count += isinstance(item, KINDS)"),
+                ("extra = {{0: {}}}.get", "self.count += extra(0)"),
+            ]
+        ],
         ({"add": "len(self.items)"}, {"add": "len(self.items)", "more": "len = None"}),
         (
             {"add": "self.count += more()", "more": "def more(n=0):\n    return n"},
