@@ -16,8 +16,8 @@ from model_check.behaviour.progress import live
 from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.symbolic.proving.obligations import Settings
 
-_USUAL_JOBS = 4
-"""By default there are no more, so that a machine with many cores needs no more memory."""
+_USUAL_JOBS = 3
+"""By default there are no more, so that a proof for three nodes stays below 1 GB."""
 _MOST_JOBS = 64
 
 
