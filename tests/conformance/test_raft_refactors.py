@@ -90,8 +90,9 @@ def test_the_runs_read_only_the_documented_variables(monkeypatch):
     read = set()
 
     def noted(node, name):
-        if name in State.__slots__ and sys._getframe(1).f_globals["__name__"].startswith("conformance"):
-            if name in OPTIONAL:
+        reader = sys._getframe(1).f_globals["__name__"]
+        if name in State.__slots__ and reader.startswith("conformance"):
+            if name in OPTIONAL or ".proof." in reader:  # the runs must also do without the proof's invariant
                 raise AttributeError(name)
             read.add(name)
         return object.__getattribute__(node, name)

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 import z3
 
+from conformance.paxos.proof.obligations import OF_KNOWN_MESSAGES
 from ionian import simulate
 from ionian.cli.main import run
 from model_check.prove.finite_models import SmallClusters
@@ -32,6 +33,8 @@ def proved(*arguments: str, tmp_path: Path, jobs: int = 1) -> tuple[int, dict]:
 # --- The proofs
 
 
+FOR_THE_CODE = "one_promise_per_ballot"
+"""No lemma needs this one, but the proof of `impl/paxos` does."""
 EXTENT = {"paxos": " and number of ballots, values and messages", "raft": ", log length, number of terms, values and messages"}
 
 
@@ -201,8 +204,8 @@ def test_what_cannot_be_proved_is_named(arguments: list[str], message: str, caps
     [
         ("order = (Ballot, Acceptor, Value)", "order = (Ballot, Value)", "`order` of PaxosProof lacks Acceptor; name every sort"),
         (
-            'theorems = ("agreement",)',
-            'theorems = ("concord",)',
+            'theorems = ("agreement",',
+            'theorems = ("concord",',
             "`theorems` of PaxosProof names `concord`, which is not an invariant or a lemma; write one of ",
         ),
     ],
@@ -395,7 +398,8 @@ def test_a_lemma_that_excludes_an_action_is_noticed() -> None:
 
 @pytest.mark.parametrize("protocol", [PaxosProof, RaftProof])
 def test_every_lemma_is_a_property_or_is_used(protocol: type[Protocol]) -> None:
-    assert redundant(protocol, read_ledger(protocol)) == []
+    assert redundant(protocol, read_ledger(protocol)) == ([FOR_THE_CODE] if protocol is PaxosProof else [])
+    assert FOR_THE_CODE in OF_KNOWN_MESSAGES
 
 
 SPARE = {"leaders_within_terms"}
@@ -417,4 +421,4 @@ def test_without_a_lemma_an_obligation_is_open(protocol: type[Protocol], name: s
 
 def test_a_lemma_that_nothing_uses_is_redundant() -> None:
     hints = {o: replace(h, support=tuple(tuple(n for n in s if n != "promises_bind") for s in h.support)) for o, h in read_ledger(PaxosProof).items()}
-    assert redundant(PaxosProof, hints) == ["promises_bind"]
+    assert redundant(PaxosProof, hints) == ["promises_bind", FOR_THE_CODE]
