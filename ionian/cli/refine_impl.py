@@ -142,20 +142,16 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         put(out, f"including {listed(kinds)}", 2)
     if campaign.covered[MONITORED]:
         put(out, f"monitor: all states are safe; not seen: {', '.join(NOT_SEEN)}", 2)
-    _print_invariant(out, campaign)
+    for failure in campaign.invariant_failures[:1]:
+        put(out, f"note: {_invariant(campaign)} fails in a real state: {failure}", 2)
     if campaign.subject.proof:
         put(out, f"proof of this spec (not run now): ionian prove {campaign.subject.proof}", 0)
     put(out, f"not covered: {'; '.join(_gaps(campaign))}", 0)
     put(out, f"next: {_command(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}", 0)
 
 
-def _print_invariant(out: Console, campaign: Campaign) -> None:
-    """Print whether the invariant of the code's proof held in the states that were sampled."""
-    invariant = f"the invariant of `ionian prove impl {campaign.subject.name}`"
-    if failures := campaign.invariant_failures:
-        put(out, f"note: {invariant} fails in a real state: {failures[0]}", 2)
-    elif campaign.covered[HELD]:
-        put(out, f"{invariant} held in {counted(campaign.covered[HELD], 'sampled run')}", 2)
+def _invariant(campaign: Campaign) -> str:
+    return f"the invariant of `ionian prove impl {campaign.subject.name}`"
 
 
 def _gaps(campaign: Campaign) -> list[str]:
@@ -179,6 +175,8 @@ def _print_counts(out: Console, campaign: Campaign) -> None:
     """Print all counts."""
     rate = f", {number(round(campaign.events / campaign.seconds))} events/s" if campaign.seconds else ""
     put(out, f"{counted(campaign.events, 'event')} of the implementation, {counted(campaign.steps, 'step')} of the spec{rate}", 0)
+    if held := campaign.covered[HELD]:
+        put(out, f"{_invariant(campaign)} held in {counted(held, 'sampled run')}", 0)
     for head, counts in (("situations", campaign.situations), ("steps of the spec", campaign.step_kinds)):
         if counts:
             put(out, f"{head}: {', '.join(f'{_words(name)} {number(times)}' for name, times in counts.items())}", 0)
