@@ -17,7 +17,7 @@ from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.symbolic.proving.obligations import Settings
 
 _USUAL_JOBS = 3
-"""By default there are no more, so that a proof for three nodes stays below 1 GB."""
+"""By default there are no more, because each takes about 300 MB."""
 _MOST_JOBS = 64
 
 

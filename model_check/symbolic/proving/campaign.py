@@ -81,7 +81,7 @@ def _identity(program: Program, subject: Subject) -> object:
 
 def _begin(load: Load, settings: Settings, expected: object) -> Callable[[int], Outcome]:
     """A worker reads the files anew. Its outcomes count only if it finds the same code."""
-    gc.set_threshold(400_000)  # most objects are terms, which stay
+    gc.set_threshold(100_000)  # most objects are terms, which stay; a higher one costs memory
     subject = load()
     program = Program(subject.package)
     if _identity(program, subject) != expected:
