@@ -55,7 +55,7 @@ class Copy(Loader):
         self,
         name: str,
         globals: Mapping[str, object] | None = None,  # noqa: A002  # as in `__import__`
-        locals: Mapping[str, object] | None = None,  # noqa: A002
+        locals: Mapping[str, object] | None = None,  # noqa: A002  # likewise
         fromlist: Sequence[str] = (),
         level: int = 0,
     ) -> ModuleType:
