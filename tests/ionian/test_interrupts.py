@@ -267,8 +267,12 @@ def test_an_interrupt_after_the_search_does_not_lose_its_result(command: str, ve
     assert json.loads(file.read_text())["verdict"] == verdict
 
 
-def test_a_second_ctrl_c_ends_at_once() -> None:
-    """Here the first one ends nothing: what it interrupts waits for a solver in another process."""
+@pytest.mark.parametrize("afterwards", ["return 0", "raise OSError('the solver is gone')"])
+def test_a_second_ctrl_c_ends_at_once(afterwards) -> None:
+    """Here the first one ends nothing: what it interrupts waits for a solver in another process.
+
+    The solver's death wakes the command. The slow `kill` lets it reach its own end first.
+    """
     program = """
 import multiprocessing, time
 from ionian import __main__ as ionian
@@ -277,17 +281,20 @@ from ionian.cli import main
 def run():
     solver = multiprocessing.get_context("spawn").Process(target=time.sleep, args=(600,))
     solver.start()
+    kill = solver.kill
+    solver.kill = lambda: (kill(), time.sleep(1))
     try:
         print("ready", flush=True)
         time.sleep(600)
     except KeyboardInterrupt:
         print("waiting", flush=True)
         solver.join()
+        {afterwards}
 
 main.run = run
 ionian.main()
 """
-    process = python(program)
+    process = python(program.replace("{afterwards}", afterwards))
     assert process.stdout is not None
     assert process.stdout.readline() == "ready\n"
     process.send_signal(signal.SIGINT)
