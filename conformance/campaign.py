@@ -10,6 +10,7 @@ from typing import Final
 
 from conformance.explaining.reason import reason_of
 from conformance.explaining.shorten import shorten
+from conformance.judging.checker import CHECK_OFF
 from conformance.judging.safety import MONITORED, NOT_SEEN
 from conformance.judging.sampling import FAILED, HELD
 from conformance.judging.violation import RefinementViolation
@@ -89,6 +90,7 @@ class Campaign:
         optional = {kind: f"beliefs about {kind}" for kind in self.subject.beliefs}
         optional |= self.subject.optional_checks
         found = [words for check, words in optional.items() if not self.covered[check]]
+        found += [name.removeprefix(CHECK_OFF) for name in self.covered if name.startswith(CHECK_OFF)]
         if fixed := fixed_numbers(self.subject.cluster.package()):
             found.append(f"small values of {listed(fixed)}, which may be needed as written")
         return found

@@ -17,6 +17,7 @@ from conformance.making.outcome import Failure, Outcome
 from conformance.making.runs import Runs
 from impl.host import Host, MultiPaxosHost, RaftHost
 from impl.host.events import Deliver, Event, FinishWrite
+from impl.raft.messages import Message
 from impl.simulation.machines import Sessions
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import OBJECTS
@@ -141,6 +142,10 @@ class _RaftWithTwins(_WithTwins, raft.Cluster):
     def begin_without_snapshot(self, n: int) -> None:
         with self._twins.without_snapshot():
             super().begin_without_snapshot(n)
+
+    def _send_offer(self, message: Message) -> None:
+        self._twins.offer(message)
+        super()._send_offer(message)
 
 
 def _with_twins(plain: type[Cluster], behaviour: Behaviour) -> type[Cluster]:

@@ -86,7 +86,8 @@ def _if_any(thing: object) -> Sequence[object]:
 # --- Comparing
 
 
-def _fields_of(thing: object) -> dict[str, object]:
+def fields_of(thing: object) -> dict[str, object]:
+    """The public attributes of a record."""
     kind: type = type(thing)
     names = _public_fields(kind)
     return {name: getattr(thing, name) for name in names} if names else vars(thing)
@@ -100,7 +101,7 @@ def _public_fields(kind: type) -> list[str]:
     return [name for name in names if not name.startswith("_")]
 
 
-_encode = msgspec.msgpack.Encoder(enc_hook=_fields_of).encode
+_encode = msgspec.msgpack.Encoder(enc_hook=fields_of).encode
 
 
 def _are_plainly_equal(old: Outputs, new: Outputs) -> bool:
@@ -128,7 +129,7 @@ def _plain(thing: object, renamed: Callable[[str], str]) -> object:
         return {key: _plain(item, renamed) for key, item in thing.items()}
     if not isinstance(thing, Exception) and not type(thing).__module__.startswith("impl"):
         return thing
-    found = {renamed(name): _plain(value, renamed) for name, value in _fields_of(thing).items()}
+    found = {renamed(name): _plain(value, renamed) for name, value in fields_of(thing).items()}
     return _Record(renamed(type(thing).__name__), found)
 
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from conformance.against.loading import Copy
-from conformance.against.outputs import Contrast, Outputs, contrast, outputs_of
+from conformance.against.outputs import Contrast, Outputs, contrast, fields_of, outputs_of
 from conformance.against.renames import Renames
 from conformance.judging.describe import describe_event
 from conformance.judging.violation import RefinementViolation
@@ -42,6 +42,7 @@ class OldCode:
 
     def __init__(self, copy: Copy, package: str, renames: Renames) -> None:
         self.new_name, self.old_name = renames, renames.undone()
+        self._copy = copy
         self.package = copy.module(package)
         theirs = vars(copy.module("impl.host.events"))
         self.events: dict[type, Callable[..., Event]] = {
@@ -53,6 +54,17 @@ class OldCode:
         self._simulated = copy.module("impl.simulation.cluster").Cluster
         self._quorums = copy.module("impl.paxos.quorums")
 
+    def rebuilt(self, value: object) -> object:
+        """A value with the old classes in place of the new ones."""
+        if isinstance(value, list):
+            return value[:]
+        kind: type = type(value)
+        if not kind.__module__.startswith("impl"):
+            return value
+        make = getattr(self._copy.module(kind.__module__), self.old_name(kind.__name__))
+        parts = {self.old_name(name): self.rebuilt(part) for name, part in fields_of(value).items()}
+        return make(**parts)
+
     def hosts(
         self, play: Play, ids: tuple[int, ...], machine: Callable[[], StateMachine]
     ) -> Mapping[int, Host]:
@@ -60,6 +72,7 @@ class OldCode:
         settings = {self.old_name(name): value for name, value in play.settings.items()}
         if isinstance(quorums := settings.get("quorums"), Weighted):
             settings["quorums"] = quorums.made_by(self._quorums)
+        settings.pop("traced", None)  # a tracer must change no output
         spares = {}
         if "spares" in settings:
             spares["spares"] = min(settings.pop("spares"), len(ids) - 1)
@@ -117,6 +130,15 @@ class Twins:
             yield
         finally:
             storage.snapshot = snapshot
+
+    def offer(self, message: object) -> None:
+        """The run has made a message for the new code. Make the same for the old code."""
+        if not self._twins:
+            return
+        try:
+            self._messages[id(message)] = message, self._old.rebuilt(message)
+        except (AttributeError, ImportError, TypeError):
+            self._end(Obstacle(f"the old code has other fields in {type(message).__name__}"))
 
     def follow(self, event: Event, handle: Callable[[Event], T]) -> T:
         """Let `handle` pass an event to its host. Then pass it to the twin, and compare."""

@@ -25,7 +25,8 @@ from conformance.making.limits import limits_restored
 MOST_TICKS = 25
 """A timer that has not expired after so many ticks is not running."""
 WRITES = ("begin", "finish")
-_BETWEEN = ("deliver", "redeliver", "lose", "transfer", "report", "disconnect")
+_OFFERS = ("offer", "offer_snapshot")
+_BETWEEN = ("deliver", "redeliver", "lose", "transfer", "report", "disconnect", *_OFFERS)
 """The methods of Cluster whose first two arguments are nodes."""
 
 Name: TypeAlias = tuple[type, int, int]
@@ -115,6 +116,8 @@ class Repetition:
                     if effect(n) != before:
                         break
             case (name, *arguments):
+                if name in _OFFERS:
+                    self._write(arguments[0], lambda: False)
                 self._begin(step)
                 getattr(c, name)(*arguments)
 

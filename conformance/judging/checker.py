@@ -18,6 +18,8 @@ from spec.language.values import show
 
 HUGE = 1 << 40
 """A scope that no run exceeds. A run enumerates no terms, ballots, indices or values, so a large scope costs nothing."""
+CHECK_OFF = "a check is off: "
+"""Counted in `Outcome.covered`, with the words for that check after it."""
 
 Cells: TypeAlias = Mapping[tuple[str, tuple[Any, ...]], object]
 """Values by variable and keys."""

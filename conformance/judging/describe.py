@@ -69,12 +69,15 @@ def describe_message(m: Any, *, short: bool = False) -> str:
 
 def describe_members(members: Members) -> str:
     """A configuration: `voters {n1, n2}, learners {n3}`."""
-    groups = []
-    for field in fields(members):
-        names = ", ".join(f"n{n}" for n in getattr(members, field.name))
-        if names:
-            groups.append(f"{field.name.replace('_', ' ')} {{{names}}}")
-    return ", ".join(groups)
+    # During a change, a node may vote and also be among the learners of the goal.
+    groups = {
+        "voters": members.voters,
+        "old voters": members.old_voters,
+        "next voters": members.next_voters,
+        "learners" if members.is_settled else "learners afterwards": members.learners,
+    }
+    named = {title: ", ".join(f"n{n}" for n in nodes) for title, nodes in groups.items() if nodes}
+    return ", ".join(f"{title} {{{names}}}" for title, names in named.items())
 
 
 def describe_fault(fault: faults.Fault) -> str:

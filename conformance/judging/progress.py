@@ -230,9 +230,7 @@ class Clients:
         self._write(1)
         self._write(_TOGETHER)
         for n in self._connected():
-            self._read(n)
-            if getattr(self.cluster.hosts[n].config, "forward_proposals", True):  # otherwise the node names the leader, and the client asks there
-                self._write(1, n)
+            self._serve_at(n)
         if self.world == World() and hasattr(self.cluster, "transfer"):
             self._hand_over(next((n for n in self._up() if n != leader_of(self.cluster)), self._up()[0]))
         else:
@@ -251,6 +249,14 @@ class Clients:
             self._read(n)
 
     # --- What clients do
+
+    def _serve_at(self, n: int) -> None:
+        """Send a node a read, and then a command."""
+        self._read(n)
+        # A node that does not forward names the leader, and the client asks there.
+        forwards = getattr(self.cluster.hosts[n].config, "forward_proposals", True)
+        if forwards:
+            self._write(1, n)
 
     def _write(self, number: int, at: int | None = None) -> None:
         """Send commands to a node, by default the leader, and wait until they are applied."""

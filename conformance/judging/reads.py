@@ -10,6 +10,7 @@ more, and the node would give the same answer. Vector clocks tell whom a node ha
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable
 from typing import Any
 
@@ -25,13 +26,19 @@ class Reads:
     def __init__(self, nodes: Collection[int], is_quorum: Callable[[frozenset[int]], bool]) -> None:
         self._is_quorum = is_quorum
         self._asked: dict[bytes, tuple[int, int]] = {}
+        self._asked_at: defaultdict[bytes, set[int]] = defaultdict(set)
+        """The nodes at which a client waits for each read."""
         self._heard = {n: [0] * len(nodes) for n in nodes}
         """For each node: the time of its latest news from each other node."""
         self._sent: dict[int, tuple[Any, list[int]]] = {}
         """Each message by its identity, with what its sender had heard."""
 
-    def asked(self, context: bytes, committed: int) -> None:
-        """Remember how many entries were committed when a read arrived. If a client repeats the read, its first arrival counts."""
+    def asked(self, context: bytes, committed: int, n: int | None = None) -> None:
+        """Remember how many entries were committed when a read arrived at node `n`.
+
+        If a client repeats the read, its first arrival counts.
+        """
+        self._asked_at[context].update(self._heard if n is None else [n])
         self._asked.setdefault(context, (len(self._asked) + 1, committed))
 
     def observe(self, event: events.Event) -> None:
@@ -53,6 +60,14 @@ class Reads:
     def _could_commit(self, context: bytes, nodes: frozenset[int]) -> bool:
         """Whether some nodes could commit by themselves while a read waited."""
         return self._is_quorum(nodes)
+
+    def misdirected(self, n: int, context: bytes, receiver: int) -> str:
+        """What is wrong if a node's answer goes to another node than the client's; else empty."""
+        askers = self._asked_at.get(context)
+        if not askers or receiver in askers:
+            return ""
+        where = "its own caller" if receiver == n else f"n{receiver}"
+        return f"n{n} answers {context!r} to {where}, but the client waits at {node_names(askers)}"
 
     def wrong(self, n: int, answers: Iterable[raft.ReadState | multi_paxos.ReadState]) -> str:
         """What is wrong with the first wrong answer of a node; empty if there is none."""

@@ -13,13 +13,16 @@ from conformance.judging.checker import RefinementChecker
 from conformance.making.cluster import Cluster, Move
 from conformance.making.echoes import echo
 from conformance.making.limits import limits_of
+from conformance.making.swarm import varied
 from impl.host import events
 from impl.host.host import Host
 
-_RARE = 10
-"""Events with a lower weight are more frequent in some runs than in others."""
+_NEEDED = ("message", "write", "tick", "propose")
+"""Without one of these kinds of events, nothing would happen. Each other kind is off in some runs."""
 _PATIENCE = 60
-"""After this many messages, other links become slow."""
+"""After this many messages, other links and disks become slow."""
+_SLOW = 0.03
+"""The pace of a slow link or disk."""
 _FULL = 20
 """A link with more messages than this loses some."""
 _LIMITS = (1, 2, 3)
@@ -44,7 +47,12 @@ class Chaos:
         kinds = {**cluster.weights, **cluster.optional_events(), **({"situation": 0.7} if situations and len(self.ids) > 1 else {})}
         self._situations = random.sample(situations, min(3, len(situations)))
         self._kinds = [getattr(self, f"_{name}", None) or getattr(cluster, name) for name in kinds]
-        self._cumulative = list(accumulate(weight * (random.choice([0.3, 1, 1, 3]) if weight < _RARE else 1) for weight in kinds.values()))
+        self._cumulative = list(accumulate(varied(kinds, random, _NEEDED)))
+        self._slow_disks = random.choice([0.0, 0.0, 0.3])
+        """The probability that a disk is slow for a while."""
+        self._tearing = random.choice([0.0, 0.1, 0.5])
+        """The probability of a crash within a write that replaces something."""
+        self._stalled: set[int] = set()
         self._loss = random.choice([0.0, 0.03, 0.15])
         self._duplication = random.choice([0.02, 0.2])
         self._reordering = random.choice([0.05, 0.3])
@@ -90,7 +98,8 @@ class Chaos:
         self._until_new_paces -= 1
         if self._until_new_paces < 0:
             self._until_new_paces = _PATIENCE
-            self._paces = {link: random.choice([1, 1, 0.03]) for link in c.links}
+            self._paces = {link: random.choice([1, 1, _SLOW]) for link in c.links}
+            self._stalled = {n for n in self.ids if random.random() < self._slow_disks}
         busy = [link for link, waiting in c.links.items() if waiting]
         if not busy:
             return
@@ -117,10 +126,13 @@ class Chaos:
         echo(self.cluster, n, self.random)
 
     def _write(self, n: int) -> None:
-        if n in self.cluster.writing:
-            self.cluster.finish(n)
-        else:
-            self.cluster.begin(n)
+        c, random = self.cluster, self.random
+        if n not in c.writing:
+            c.begin(n)
+            if c.overwrites(n) and random.random() < self._tearing:
+                c.crash(n, random.randint(1, 3))
+        elif n not in self._stalled or random.random() < _SLOW:
+            c.finish(n)
 
     def _crash(self, n: int) -> None:
         down = sum(host.node is None for host in self.cluster.hosts.values())

@@ -96,6 +96,10 @@ class Cluster:
         """How far a node is in a task of several stages; None if it has no such task."""
         return None
 
+    def overwrites(self, n: int) -> bool:
+        """Whether the node's unfinished write replaces something on its disk."""
+        return False
+
     def role(self, n: int) -> str:
         """The role that the node takes itself to have. Empty if it is down, or if the protocol has no roles."""
         node = self.hosts[n].node

@@ -46,6 +46,8 @@ _FEATURED = 12
 """The number of runs of a seed with optional features."""
 _SUCCESSIONS = 6
 """The number of further ones in which leaders follow each other quickly."""
+_RIVALRIES = 25
+"""The number of runs of a seed in which logs diverge. Under five nodes, they rarely can."""
 _MORE_ACTIONS = {"silence": 1, "poll": 2}
 """Further actions of the longer ones (`schedules.Player`), and how often each is drawn."""
 BY_HAND = SCRIPTED
@@ -96,6 +98,7 @@ class Runs:
         proof: The proof of the spec, by its name in `ionian prove`; empty if there is none.
         full_ends: In later seeds, one of so many situations ends with a full recovery.
         brief_runs: The number of brief runs of a seed.
+        rivalry: Makes the events of a short run in which logs diverge.
         optional_checks: What is checked only if the nodes show it, with the words for its absence.
     """
 
@@ -116,6 +119,7 @@ class Runs:
     full_ends: int = 2
     brief_runs: int = _BRIEF
     optional_checks: Mapping[str, str] = field(default_factory=dict)
+    rivalry: Callable[[Any, Random], None] | None = None
 
     @property
     def name(self) -> str:
@@ -158,6 +162,9 @@ class Runs:
             if route.nodes <= nodes and (seed == 0 or (number + seed) % 7 == 0):
                 yield self.routed(number, seed, nodes)
         yield self.chaos(seed, nodes)
+        if self.rivalry is not None and nodes > 2:
+            count = _RIVALRIES if nodes >= 5 else 2
+            yield from (self.rivalries(number, seed, nodes) for number in range(count))
         if self.draw_features is not None:
             yield from (self.featured(number, seed, nodes) for number in range(_FEATURED))
             if nodes > 2:
@@ -269,6 +276,22 @@ class Runs:
             settings["spares"] = min(settings["spares"], nodes - 3)
         cluster = self._start(nodes, random.randrange(1000), **settings)
         return self._followed(Successions(cluster, random).play, cluster.checker, cluster.play)
+
+    def rivalries(self, number: int, seed: int, nodes: int) -> Outcome:
+        """A short run in which leaders replace each other's entries, while one disk is slow."""
+        rivalry = self.rivalry
+        assert rivalry is not None, "the implementation has such runs"
+        random = Random(f"rivalry {number} of {seed}")
+        settings = self._settings(random, nodes) | IMPATIENT
+        if random.random() < 0.7:  # bursts and quick elections need the defaults, and no defences
+            settings = {**self.scenario_settings}
+        cluster = self._start(nodes, random.randrange(1000), **settings)
+
+        def go() -> None:
+            Chaos(cluster, random).lower_limits()
+            rivalry(cluster, random)
+
+        return self._followed(go, cluster.checker, cluster.play)
 
     def routed(self, number: int, seed: int, nodes: int) -> Outcome:
         """A run that follows one of the routes, and goes on with random actions."""

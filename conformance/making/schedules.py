@@ -18,6 +18,7 @@ from conformance.judging.progress import leader_of
 from conformance.making.cluster import Cluster
 from conformance.making.echoes import echo
 from conformance.making.situations import MOST_TICKS, propose_many, reboot, rest
+from conformance.making.swarm import varied
 
 _LENGTH = 40
 """The number of random actions in a new schedule. A variation adds half as many."""
@@ -206,7 +207,7 @@ class Guide:
         start = Schedule(random.randrange(1_000_000), ())
         if self._corpus and random.random() < 0.7:
             start = self._corpus[min(random.choices([*self._corpus], k=_RIVALS), key=self.visits.__getitem__)]
-        weights = [weight * random.choice([0.3, 1, 2]) for weight in self._kinds.values()]
+        weights = varied(self._kinds, random, needed=("elect", "propose"))
         return Schedule(start.seed, (*start.actions, *map(self._action, random.choices([*self._kinds], weights, k=_LENGTH // 2 if start.actions else _LENGTH))))
 
     def learn(self, schedule: Schedule, states: Sequence[Hashable]) -> None:

@@ -75,7 +75,7 @@ class Checker(PaxosChecker):
             case events.Crash():
                 self._check(event, [], self._writing.pop(event.host, []))
             case events.Read(context=context):
-                self.reads.asked(context, len(self._chosen))
+                self.reads.asked(context, len(self._chosen), event.host)
             case events.Deliver(message=messages.Propose() as forwarded):
                 self.arrived.update(forwarded.commands)
 
@@ -139,6 +139,9 @@ class Checker(PaxosChecker):
         self._writing[host.id] = ready.votes
         if ready.committed is not None:
             self._check_applied(host, ready.committed)
+        for answer in ready.read_states:
+            if wrong := self.reads.misdirected(event.host, answer.context, event.host):
+                raise WrongEvent(wrong)
         if wrong := self.reads.wrong(event.host, ready.read_states):
             raise WrongEvent(wrong)
 

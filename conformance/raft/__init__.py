@@ -35,10 +35,14 @@ the spec. No mistake can hide behind that (`tests/conformance/test_raft_toleranc
 - *It sends again what the receiver holds* (`RaftSearch._stronger`). These entries are compared with the leader's log all the same.
 - *It acknowledges fewer entries than it holds* (`RaftSearch.acknowledge`). To acknowledge more is a mistake, and is found.
 
-**Memory and clocks** (`rules/`). Beliefs, election timers, configurations and leases are checked after each event.
+**Memory and clocks** (`rules/`). Beliefs, election timers, configurations, leases and the promises
+of `Config` are checked after each event. A promise binds even where the spec allows less: a leader
+must send its heartbeats.
 
 `translation.py` translates messages, and `reasons.py` says why an event is wrong. `cluster.py`, `scenarios.py` and `situations.py` make the runs,
 with `routes/` from the explorer and drifting `clocks.py`. `operator.py` demands that changes of members end.
+In `rivalries.py` logs diverge, and a node also gets messages that Raft allows but the code does not
+choose (`offers.py`). `asides.py` tells the checker of these, and of refused calls.
 `storage.py` tests a user's storage, with `storage_faults.py`, `storage_runs.py` and
 `storage_sequences.py`.
 """

@@ -7,22 +7,24 @@ from dataclasses import dataclass, field, replace
 from functools import cache
 from typing import Any
 
-from conformance.judging.checker import HUGE, RefinementChecker, WrongEvent
+from conformance.judging.checker import CHECK_OFF, HUGE, RefinementChecker, WrongEvent
 from conformance.judging.describe import describe_event
 from conformance.judging.safety import MONITORED, NodeFacts, Safety
 from conformance.judging.sampling import Sampler
 from conformance.judging.search import Candidates
 from conformance.judging.violation import Difference, RefinementViolation, sent_before_written
+from conformance.raft import asides
 from conformance.raft.comparison import Comparison
 from conformance.raft.crashes import count_finished, explain_crash
-from conformance.raft.mapping import NodeState, View, snapshot_index, view_of
+from conformance.raft.mapping import NodeState, View, entries_of, snapshot_index, view_of
+from conformance.raft.offers import UNMADE
 from conformance.raft.reasons import Append, explain_differences
 from conformance.raft.rules.watch import Rules, Watch
 from conformance.raft.steps import HANDLERS, NodeEvent, RaftSearch
 from conformance.raft.translation import Translation
 from impl.host import events
 from impl.host.raft_host import RaftHost
-from impl.raft import Config, Entries, Raft, Ready, members_in, messages
+from impl.raft import Config, Raft, Ready, members_in, messages
 from model_check.behaviour.refusal import false_helpers
 from model_check.behaviour.run import Run
 from model_check.traces.raft_rules import CANDIDATE_YIELDS
@@ -88,6 +90,7 @@ class Checker(RefinementChecker):
         self.safety = Safety()
         self.sampler = Sampler("raft", hosts)
         self._empty = 0
+        self._off: set[str] = set()
         self._tracked = {n: TrackedNode(s, s.view) for n, s in self.nodes.items()}
         self._handlers: dict[type, Callable[[TrackedNode, Any], None]] = {
             events.BeginWrite: self._begin_write,
@@ -96,6 +99,9 @@ class Checker(RefinementChecker):
             events.Restart: self._restart,
             events.Compact: self._compact,
             events.Read: self._read,
+            asides.Refusal: self._refusal,
+            asides.NoSnapshot: self._no_snapshot,
+            asides.Offer: self._offer,
         }
 
     def __call__(self, event: events.Event) -> None:
@@ -116,7 +122,7 @@ class Checker(RefinementChecker):
 
     def covered(self) -> set[str]:
         """The kinds of beliefs that were compared, the monitor, and the invariant of the code's proof."""
-        return self.beliefs.shown | {MONITORED} | self.sampler.findings
+        return self.beliefs.shown | {MONITORED} | self.sampler.findings | self._off
 
     def abstract_state(self) -> Hashable:
         """For each node: whether it leads, the ranks of its log by last term and by length, and whether its log conflicts with the most recent one."""
@@ -141,7 +147,7 @@ class Checker(RefinementChecker):
             self._show_to_monitor(event.host, node, view)
         appended = None
         if view.role is Role.LEADER and view.last_index > t.view.last_index:
-            appended = _entries(node, t.view.last_index + 1, view.last_index)
+            appended = entries_of(node, t.view.last_index + 1, view.last_index)
         belief = self._watches[event.host].observe(event, view, appended)
         if not changed and belief is None and not (type(event) is events.Deliver and type(event.message) in HANDLERS):
             return
@@ -154,12 +160,26 @@ class Checker(RefinementChecker):
         known, last = self.safety.commit_index(name), min(view.commit_index, view.last_index)
         self.safety.see_state(name, NodeFacts(view.current_term, view.role is Role.LEADER, view.last_index, view.last_term, view.commit_index))
         if known < last and (first := max(known + 1, node.log.first_index())) <= last:
-            entries = _entries(node, first, last)
+            entries = entries_of(node, first, last)
             self.safety.see_committed(name, first, zip(entries.terms, entries.commands, strict=True))
 
     def _read(self, t: TrackedNode, event: events.Read) -> None:
-        self.reads.asked(event.context, len(self.run.peek("committed")))
+        self.reads.asked(event.context, len(self.run.peek("committed")), event.host)
         self._queue(t, event)
+
+    def _refusal(self, t: TrackedNode, event: asides.Refusal) -> None:
+        self._watches[event.host].options.refuses(event, t.view, view_of(_node(t.state.host)))
+
+    def _no_snapshot(self, _: TrackedNode, event: asides.NoSnapshot) -> None:
+        self._watches[event.host].flow.lacks_snapshot()
+
+    def _offer(self, t: TrackedNode, event: asides.Offer) -> None:
+        """The spec must allow the message, as if the leader had sent it."""
+        if not event.messages:
+            self._off.add(CHECK_OFF + UNMADE)
+        mark = self._begin()
+        self.search.send(t.state, event.messages)
+        self._compare(t, mark, event, event.messages)
 
     def _begin_write(self, t: TrackedNode, event: events.BeginWrite) -> None:
         """A leader's Ready counts at once, because its AppendEntries leave at once. Any other Ready counts when it is on disk."""
@@ -189,6 +209,7 @@ class Checker(RefinementChecker):
         if self._empty >= ENDLESS:
             raise WrongEvent(f"n{s.host.id} hands out empty Readys without end")
         self.reads.check_answers(event.host, ready)
+        self._watches[event.host].hands_out(ready)
 
     def _finish_write(self, t: TrackedNode, event: events.FinishWrite) -> None:
         """The last Ready is on disk, and its replies leave."""
@@ -361,14 +382,3 @@ def _waits_with_reply(e: NodeEvent) -> bool:
 def _waits(m: messages.Message) -> bool:
     """Whether a message must wait until the node's state is on disk."""
     return type(m) in (messages.AppendReply, messages.VoteReply, messages.RequestVote)
-
-
-def _entries(node: Raft, first: int, last: int) -> Entries:
-    """Entries of a node's log, any number of them."""
-    found = node.log.entries(first, last, 1 << 60)
-    while found.last_index < last:
-        more = node.log.entries(found.last_index + 1, last, 1 << 60)
-        if not more.terms:
-            raise WrongEvent(f"a log that ends at {node.log.last_index} returns no entry {found.last_index + 1}")
-        found = Entries(first, found.terms + more.terms, found.commands + more.commands)
-    return found

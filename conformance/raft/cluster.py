@@ -2,20 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping
+from collections.abc import Callable, Hashable, Mapping
+from functools import partial
 from random import Random
 from typing import Any, ClassVar
 from unittest.mock import patch
 
 from conformance.judging.progress import World
 from conformance.making import cluster
+from conformance.raft import asides, offers
 from conformance.raft.checker import Checker
 from conformance.raft.clocks import Clocks
 from conformance.raft.mapping import members_of
 from conformance.raft.operator import Operator, draw_members
 from impl.host import RaftHost, events
 from impl.host.host import CommandLog, Host
-from impl.raft import MemoryStorage, ProposalRefused, messages
+from impl.raft import MemoryStorage, ProposalRefused, TraceLines, UsageError, members_in, messages
 from impl.simulation import cluster as simulation
 
 
@@ -23,7 +25,7 @@ class Cluster(cluster.Cluster):
     """Its events, with reads, snapshots, transfers of leadership, changes of members and clocks.
 
     The setting `spares` lets the members change. So many of the last nodes are no members at first.
-    With `lease_ticks`, time passes with each tick and with `pause`.
+    With `lease_ticks`, time passes with each tick and with `pause`. With `traced`, the nodes have a tracer.
     """
 
     hosts: Mapping[int, RaftHost]
@@ -31,7 +33,18 @@ class Cluster(cluster.Cluster):
     checker_class = Checker
     refusals = (ProposalRefused,)
     brisk: ClassVar[Mapping[str, Any]] = {"election_ticks": 2, "pre_vote": False}
-    weights: ClassVar[Mapping[str, float]] = {**cluster.Cluster.weights, "read": 2, "compact": 3, "hand_over": 1, "propose_batch": 1, "echo": 1}
+    weights: ClassVar[Mapping[str, float]] = {
+        **cluster.Cluster.weights,
+        "read": 2,
+        "compact": 2,
+        "compact_late": 1,
+        "hand_over": 1,
+        "propose_batch": 1,
+        "echo": 1,
+        "begin_idle": 0.5,
+        "ask_in_vain": 0.5,
+        "report_late": 0.5,
+    }
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         super().__init__(nodes, seed, **settings)
@@ -41,12 +54,13 @@ class Cluster(cluster.Cluster):
         self._clocks = Clocks(self.hosts, self._config.max_drift)
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
-        if "spares" not in settings:
-            return super()._make_hosts(nodes, seed, settings)
-        config = {**settings, "dynamic_members": True}
-        spares = min(config.pop("spares"), nodes - 1)  # a shortened run may have fewer nodes
+        config = dict(settings)
+        tracer = TraceLines(len, range(1, nodes + 1)) if config.pop("traced", False) else None
+        if "spares" in config:
+            config["dynamic_members"] = True
+        spares = min(config.pop("spares", 0), nodes - 1)  # a shortened run may have fewer nodes
         simulated = simulation.Cluster(self.protocol, nodes - spares, config, spares=spares)
-        return simulated.hosts(seed, CommandLog)
+        return simulated.hosts(seed, CommandLog, tracer)
 
     def _handle(self, event: events.Event) -> None:
         if self._config.lease_ticks:
@@ -54,6 +68,98 @@ class Cluster(cluster.Cluster):
                 self._clocks.advance(1 / len(self.hosts))
             event.now = self._clocks.readings[event.host]
         super()._handle(event)
+
+    def _accepts(self, request: events.Event) -> bool:
+        if super()._accepts(request):
+            return True
+        assert isinstance(self.refusal, ProposalRefused), "these are its refusals"
+        self._observe(asides.Refusal(request.host, request, self.refusal))
+        return False
+
+    def overwrites(self, n: int) -> bool:
+        """Whether the node's unfinished write replaces entries on its disk."""
+        host = self.hosts[n]
+        ready = host.writing
+        if ready is None:
+            return False
+        stored = host.disk.storage.last_index()
+        replaces = ready.entries is not None and ready.entries.first_index <= stored
+        return replaces or ready.snapshot is not None
+
+    # --- Calls that `Replica` makes, and a simple caller does not
+
+    def begin_idle(self, n: int) -> None:
+        """The node hands out a Ready although it has no work. Its caller has data of its own."""
+        host = self.hosts[n]
+        if host.node is not None and n not in self.writing and not host.has_work():
+            self._note("begin_idle", n)
+            self.writing.add(n)
+            self._handle(events.BeginWrite(n))
+
+    def ask_in_vain(self, n: int) -> None:
+        """A node gets the transfers and the change of members that it must refuse."""
+        host = self.hosts[n]
+        if host.node is None:
+            return
+        self._note("ask_in_vain", n)
+        leads = self.role(n) == "leader"
+        successors = {*members_of(host).voters} - {n} if leads else set()
+        requests: list[events.Event] = [
+            events.Transfer(n, target) for target in self.hosts if target not in successors
+        ]
+        if not leads or not self._config.dynamic_members:
+            requests.append(events.ChangeMembers(n, (n,)))
+        for request in requests:
+            try:
+                self._accepts(request)
+            except UsageError as error:
+                self._observe(asides.Refusal(n, request, error))
+
+    def compact_late(self, n: int) -> None:
+        """The host compacts with a snapshot that it took some entries ago."""
+        self.compact(n, self._chance().choice([1, 2, 5]))
+
+    def report_late(self, n: int) -> None:
+        """The host hears of a transfer that may have begun in an earlier term."""
+        random = self._chance()
+        if followers := [follower for follower in self.hosts if follower != n]:
+            self.report(n, random.choice(followers), random.random() < 0.5)
+
+    # --- Messages that Raft allows, but the code does not choose (`offers.py`)
+
+    def offer(self, n: int, follower: int, first: int, last: int) -> None:
+        """A leader at rest sends a follower some of its entries."""
+        made = partial(offers.entries_for, self.hosts[n], follower, first, last)
+        self._offer(("offer", n, follower, first, last), made)
+
+    def offer_snapshot(self, n: int, follower: int) -> None:
+        """A leader at rest sends a follower its snapshot."""
+        made = partial(offers.snapshot_for, self.hosts[n], follower)
+        self._offer(("offer_snapshot", n, follower), made)
+
+    def offer_any(self, n: int, follower: int) -> None:
+        """A leader at rest sends a follower a random part of its log."""
+        random, last = self._chance(), self.hosts[n].disk.storage.last_index()
+        first = random.randint(1, last + 1)
+        self.offer(n, follower, first, random.randint(first - 1, last))
+
+    def _offer(self, move: cluster.Move, made: Callable[[], messages.Message | None]) -> None:
+        _, n, follower, *_ = move
+        # The spec sees a leader as of its last Ready, and the message is made from the disk.
+        if self.role(n) != "leader" or n in self.writing or self.hosts[n].has_work():
+            return
+        try:
+            message = made()
+        except TypeError:  # a refactor has changed its fields
+            self._observe(asides.Offer(n, []))
+            return
+        if message is not None and follower != n:
+            self._note(*move)
+            self._send_offer(message)
+
+    def _send_offer(self, message: messages.Message) -> None:
+        self._observe(asides.Offer(message.sender, [message]))
+        self._send([message])
 
     def optional_events(self) -> dict[str, float]:
         """Changes of members, and faults of clocks."""
@@ -119,6 +225,7 @@ class Cluster(cluster.Cluster):
         host = self.hosts[n]
         if host.has_work() and n not in self.writing:
             self._note("begin_without_snapshot", n)
+            self._observe(asides.NoSnapshot(n))
             self.writing.add(n)
             event = events.BeginWrite(n)
             host.observer = None  # the checker must see the true storage
@@ -139,12 +246,18 @@ class Cluster(cluster.Cluster):
         """A leader begins to hand over to the next host."""
         self.transfer(n, 1 + n % len(self.hosts))
 
-    def compact(self, n: int) -> None:
-        """The host replaces what it has applied by a snapshot."""
+    def compact(self, n: int, keep: int = 0) -> None:
+        """The host replaces what it has applied by a snapshot, except for the last few entries."""
         host = self.hosts[n]
-        if host.can_compact():
+        if not host.can_compact():
+            return
+        index = max(host.applied_index - keep, host.disk.storage.first_index())
+        if index == host.applied_index:
             self._note("compact", n)
-            self._handle(events.Compact(n, host.applied_index))
+            self._handle(events.Compact(n, index))
+        else:
+            self._note("compact", n, host.applied_index - index)
+            self._handle(events.Compact(n, index, _earlier_state(host, index)))
 
     def report(self, n: int, follower: int, delivered: bool = True) -> None:
         """The host is told how the transfer of a snapshot ended."""
@@ -184,3 +297,12 @@ class Cluster(cluster.Cluster):
         """The node starts an election before the others, and the network is calm for a while."""
         self.stand(n)
         self.calm(4)
+
+
+def _earlier_state(host: RaftHost, index: int) -> bytes:
+    """The snapshot of a host's CommandLog after an earlier entry."""
+    later = host.disk.storage.entries(index + 1, host.applied_index).commands
+    undone = sum(1 for command in later if command and members_in(command) is None)
+    earlier = CommandLog()
+    earlier.commands = host.machine.commands[: len(host.machine.commands) - undone]
+    return earlier.snapshot()

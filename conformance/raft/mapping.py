@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any, NamedTuple, Protocol
 
-from conformance.judging.checker import Unreadable
+from conformance.judging.checker import Unreadable, WrongEvent
 from conformance.raft.translation import Translation
 from impl.host.raft_host import RaftHost
 from impl.raft import Entries, Members, Role
@@ -73,6 +73,17 @@ def view_of(node: RaftNode) -> View:
         return View(node.current_term, node.voted_for, ROLES[node.role], node.commit_index, log.last_index, log.last_term)
     except AttributeError as error:
         raise Unreadable(error, RaftNode) from error
+
+
+def entries_of(node: RaftNode, first: int, last: int) -> Entries:
+    """Entries of a node's log, any number of them."""
+    found = node.log.entries(first, last, 1 << 60)
+    while found.last_index < last:
+        more = node.log.entries(found.last_index + 1, last, 1 << 60)
+        if not more.terms:
+            raise WrongEvent(f"a log that ends at {node.log.last_index} returns no entry {found.last_index + 1}")
+        found = Entries(first, found.terms + more.terms, found.commands + more.commands)
+    return found
 
 
 def members_of(host: RaftHost) -> Members:

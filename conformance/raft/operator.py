@@ -5,8 +5,9 @@ Once the faults have ended:
 1. A change that has begun ends, although no client writes.
 2. So does a change to any other members. Nodes that come or go may miss its beginning, and logs
    may be compacted at once.
-3. Removed nodes that are still up depose no leader.
-4. A bare majority of the new voters serves clients, with all other nodes down.
+3. Every member, also a learner, answers a read and applies a command.
+4. Removed nodes that are still up depose no leader.
+5. A bare majority of the new voters serves clients, with all other nodes down.
 """
 
 from __future__ import annotations
@@ -65,6 +66,8 @@ class Operator(Clients):
         present = self._settle()
         goal = draw_members(self._random, [*c.hosts], present)
         self._change(present, goal)
+        for n in goal.nodes:
+            self._serve_at(n)
         if len(goal.nodes) < len(c.hosts):
             self._rest()
         needed = self._random.sample(goal.voters, len(goal.voters) // 2 + 1)

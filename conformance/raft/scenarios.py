@@ -13,6 +13,7 @@ from conformance.making.runs import Runs, with_settings
 from conformance.making.situations import MOST_TICKS, answer, propose_many, reboot, round_trip, talk, tell
 from conformance.raft.cluster import Cluster
 from conformance.raft.duties import DUTIES
+from conformance.raft.rivalries import Rivalry
 from conformance.raft.routes.follow import stored_routes
 from conformance.raft.rules.watch import OPTIONAL_CHECKS
 from conformance.raft.situations import SITUATIONS, snapshot_under_way, terms_ahead_of_the_longest_log
@@ -258,10 +259,11 @@ def draw_settings(random: Random) -> dict[str, Any]:
 
 
 def draw_features(random: Random, nodes: int) -> dict[str, Any]:
-    """Settings with changing members, leases, or both. Long leases outlast an election."""
+    """Settings with changing members, leases, or both, and sometimes a tracer. Long leases outlast an election."""
     members = {"spares": random.randrange(nodes)}
     leases = {"lease_ticks": random.choice([1, 3, 12]), "max_drift": random.choice([0, 0.05, 0.3])}
-    return dict(random.choice([members, members, leases, members | leases]))
+    features: dict[str, Any] = dict(random.choice([members, members, leases, members | leases]))
+    return features | ({"traced": True} if random.random() < 0.1 else {})
 
 
 RUNS = Runs(
@@ -278,5 +280,6 @@ RUNS = Runs(
     guided_runs=60,
     full_ends=7,
     brief_runs=3,
+    rivalry=lambda cluster, random: Rivalry(cluster, random).play(),
 )
 """How `impl/raft` is run."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import ExitStack
 from typing import Any, ClassVar
 
 from full_comparison import all_differences
@@ -13,7 +14,9 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition,
 from conformance import multi_paxos, paxos, raft
 from conformance.campaign import IMPLEMENTATIONS
 from conformance.explaining.shorten import shorten
+from conformance.judging.progress import leader_of
 from conformance.making.cluster import Cluster
+from conformance.making.limits import limits_of, limits_restored
 from conformance.making.outcome import Failure
 
 HOSTS = st.integers(1, 3)
@@ -25,6 +28,8 @@ class ClusterMachine(RuleBasedStateMachine):
     make: ClassVar[type[Cluster]]
     choices: ClassVar[dict[str, list[Any]]]
     """Settings, each with the values that make the rare frequent."""
+    features: ClassVar[list[dict[str, Any]]] = [{}]
+    """Further settings that go together."""
     compare_everything: ClassVar[Callable[[Any], None]]
     """Fails where the comparison after each event has missed something."""
     cluster: Any
@@ -33,7 +38,9 @@ class ClusterMachine(RuleBasedStateMachine):
     @initialize(data=st.data())
     def start(self, data):
         chosen = {name: data.draw(st.sampled_from(values), label=name) for name, values in self.choices.items()}
-        self.cluster = self.make(3, 0, **chosen)
+        self.cluster = self.make(3, 0, **chosen, **data.draw(st.sampled_from(self.features)))
+        self._limits = ExitStack()
+        self._limits.enter_context(limits_restored())
 
     def let(self, event, *arguments):
         """Let something happen; a failure carries its run."""
@@ -61,6 +68,15 @@ class ClusterMachine(RuleBasedStateMachine):
     @rule(sender=HOSTS, receiver=HOSTS, position=st.integers(0, 2), again=st.booleans())
     def deliver(self, sender, receiver, position, again):
         self.let("deliver", sender, receiver, position, again)
+
+    @rule(sender=HOSTS, receiver=HOSTS, number=st.integers(0, 9))
+    def redeliver(self, sender, receiver, number):
+        self.let("redeliver", sender, receiver, number)
+
+    @precondition(lambda self: not self.cluster.sent and limits_of(self.cluster.package()))
+    @rule(data=st.data(), value=st.integers(1, 3))
+    def limit(self, data, value):
+        self.let("limit", data.draw(st.sampled_from(limits_of(self.cluster.package()))), value)
 
     @rule(sender=HOSTS, receiver=HOSTS)
     def lose(self, sender, receiver):
@@ -90,11 +106,21 @@ class ClusterMachine(RuleBasedStateMachine):
         self.let("calm", rounds)
 
     def teardown(self):
-        if hasattr(self, "cluster") and not self.failed:
-            type(self).compare_everything(self.cluster)
+        if hasattr(self, "cluster"):
+            self._limits.close()
+            if not self.failed:
+                type(self).compare_everything(self.cluster)
 
 
-class RaftMachine(ClusterMachine):
+class LogMachine(ClusterMachine):
+    """And what every replicated log has."""
+
+    @rule(n=HOSTS, count=st.integers(1, 4))
+    def propose_batch(self, n, count):
+        self.let("propose_batch", n, count)
+
+
+class RaftMachine(LogMachine):
     """And what Raft has besides."""
 
     make = raft.Cluster
@@ -104,11 +130,51 @@ class RaftMachine(ClusterMachine):
         "check_quorum": [False, True],
         "max_inflight": [1, 256],
         "max_batch_bytes": [1000, 1],
+        "max_uncommitted_bytes": [1 << 28, 20],
+        "forward_proposals": [True, False],
     }
+    features: ClassVar = [{}, {"traced": True}, {"spares": 0}, {"spares": 1}, {"lease_ticks": 3}]
+
+    @rule(n=HOSTS, keep=st.integers(0, 2))
+    def compact(self, n, keep):
+        self.let("compact", n, keep)
 
     @rule(n=HOSTS)
-    def compact(self, n):
-        self.let("compact", n)
+    def begin_idle(self, n):
+        self.let("begin_idle", n)
+
+    @rule(n=HOSTS)
+    def begin_without_snapshot(self, n):
+        self.let("begin_without_snapshot", n)
+
+    @rule(n=HOSTS)
+    def ask_in_vain(self, n):
+        self.let("ask_in_vain", n)
+
+    @precondition(lambda self: leader_of(self.cluster))
+    @rule(follower=HOSTS, first=st.integers(1, 5), last=st.integers(0, 5))
+    def offer(self, follower, first, last):
+        self.let("offer", leader_of(self.cluster), follower, first, last)
+
+    @precondition(lambda self: leader_of(self.cluster))
+    @rule(follower=HOSTS)
+    def offer_snapshot(self, follower):
+        self.let("offer_snapshot", leader_of(self.cluster), follower)
+
+    @precondition(lambda self: self.cluster.hosts[1].config.dynamic_members)
+    @rule(n=HOSTS, voters=st.sets(HOSTS, min_size=1), learners=st.sets(HOSTS))
+    def change_members(self, n, voters, learners):
+        self.let("change_members", n, tuple(sorted(voters)), tuple(sorted(learners - voters)))
+
+    @precondition(lambda self: self.cluster.hosts[1].config.lease_ticks)
+    @rule(ticks=st.sampled_from([0.5, 3, 5]))
+    def pause(self, ticks):
+        self.let("pause", ticks)
+
+    @precondition(lambda self: self.cluster.hosts[1].config.lease_ticks)
+    @rule(n=HOSTS, fast=st.booleans())
+    def drift(self, n, fast):
+        self.let("drift", n, fast)
 
     @rule(n=HOSTS, successor=HOSTS)
     def transfer(self, n, successor):
@@ -142,11 +208,15 @@ class PaxosMachine(ClusterMachine):
             assert run.peek("max_vote", a) == translation.vote(state.max_vote)
 
 
-class MultiPaxosMachine(ClusterMachine):
+class MultiPaxosMachine(LogMachine):
     """And a host whose patience ends before the others'."""
 
     make = multi_paxos.Cluster
     choices: ClassVar = {"election_ticks": [2, 4], "heartbeat_ticks": [1], "max_batch_bytes": [1000, 1], "max_open_slots": [1000, 2]}
+
+    @rule(n=HOSTS)
+    def resume(self, n):
+        self.let("resume", n)
 
     @rule(n=HOSTS)
     def elect(self, n):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import inspect
+import re
 import sys
 from pathlib import Path
 
@@ -25,6 +27,17 @@ def test_every_event_of_a_cluster_is_steps_of_the_spec_or_none(name, budget):
     failure = search(MACHINES[name], budget)
     if failure is not None:
         pytest.fail(text(failure), pytrace=False)
+
+
+@pytest.mark.parametrize("machine", MACHINES.values())
+def test_a_machine_has_a_rule_for_each_event_of_the_random_runs(machine):
+    """An event is a method that notes itself. `recover` stands for many, and ends a run."""
+    source = "".join(map(inspect.getsource, machine.make.__mro__[:-1]))
+    events = {*re.findall(r'self\._(?:note|request|offer)\(\(?"(\w+)"', source)} - {"recover"}
+    if machine.make.protocol == "paxos":
+        events.remove("propose_batch")  # it has no log
+    assert {"tick", "propose", "crash", "limit"} <= events
+    assert [name for name in events if not hasattr(machine, name)] == []
 
 
 def _promises_nothing(self, m):

@@ -5,5 +5,7 @@
 - `timers.py`: when its election timer may and must restart, and when a leader steps down.
 - `leases.py`: when a lease ends, and how long a new leader waits.
 - `reads.py`: the steps of the spec for reads, and the answers that these allow.
+- `options.py`, `flow.py`: what the other options of `Config` promise.
+- `answers.py`: an answer goes to the node that has asked.
 - `watch.py`: shows each event to all of these.
 """

@@ -22,6 +22,7 @@ from math import inf
 from conformance.judging import reads
 from conformance.judging.checker import WrongEvent
 from conformance.raft.mapping import View
+from conformance.raft.rules.answers import TO_THE_ASKER
 from conformance.raft.rules.members import is_quorum
 from impl.raft import Members, ReadState, Ready
 from impl.raft.messages import ReadReply
@@ -104,29 +105,29 @@ class Reads(reads.Reads):
 
     def check_answers(self, n: int, ready: Ready) -> None:
         """Raise WrongEvent if a Ready has a wrong answer, for a client or for a follower."""
-        answers = [*ready.read_states]
+        for answer in ready.read_states:
+            self._check(n, answer, n)
         for m in ready.messages + ready.messages_after_write:
             if type(m) is ReadReply:
-                answers.append(ReadState(m.context, m.read_index))
-        for answer in answers:
-            self.waiting[n].pop(answer.context, None)
-            self._check(n, answer)
+                self._check(n, ReadState(m.context, m.read_index), m.receiver)
 
-    def _check(self, n: int, answer: ReadState) -> None:
+    def _check(self, n: int, answer: ReadState, receiver: int) -> None:
+        self.waiting[n].pop(answer.context, None)
+        if misdirected := self.misdirected(n, answer.context, receiver):
+            raise WrongEvent(misdirected, TO_THE_ASKER)
         read = self._reads.get(answer.context)
         answers = f"n{n} answers {answer.context!r}"
         if read is None:
             raise WrongEvent(f"{answers}, but no client has sent this read")
-        wrong = self.wrong(n, [answer])
-        if wrong and -inf < read.lease_left < 0:
-            ended = f"The lease had ended {-read.lease_left:.2f} ticks before"
-            raise WrongEvent(f"{wrong}. {ended}", _CONFIRMED)
-        if wrong:
-            raise WrongEvent(wrong)
+        ended = ""
+        if -inf < read.lease_left < 0:
+            ended = f". The lease had ended {-read.lease_left:.2f} ticks before"
+        if wrong := self.wrong(n, [answer]):
+            raise WrongEvent(wrong + ended, _CONFIRMED if ended else "")
         heard = self.waiting.keys() - self._unheard(n, answer.context)
         confirmed = any(is_quorum(members, heard) for members in read.configurations)
         if not read.allowed or not (confirmed or read.lease_left >= 0):
-            raise WrongEvent(f"{answers}, but no quorum has confirmed the leader", _CONFIRMED)
+            raise WrongEvent(f"{answers}, but no quorum has confirmed the leader{ended}", _CONFIRMED)
         if answer.read_index > self.highest_commit:
             wrong = f"{answers} at index {answer.read_index}, which is not committed"
             raise WrongEvent(wrong, _COMMITTED)

@@ -14,7 +14,8 @@ If the node shows `election_elapsed`, a wrong restart is found at once.
 The timer of a node that is no voter is free, but only voters stand for election.
 
 With CheckQuorum, a leader that hears no quorum for two timeouts steps down. A leader that has heard
-a quorum within one timeout stays. A leader whose removal is committed steps down within two.
+a quorum within one timeout stays. Without CheckQuorum, it always stays.
+A leader whose removal is committed steps down within two timeouts.
 """
 
 from __future__ import annotations
@@ -162,6 +163,8 @@ class ElectionTimer:
 
     def _check_step_down(self) -> None:
         stays_voter = self._config.id in self._members.voters
+        if stays_voter and not self._config.check_quorum:
+            raise WrongEvent(f"{self._name} steps down, but check_quorum is off", CHECK_QUORUM)
         if stays_voter and self._has_heard(self._acknowledgements, self._shortest):
             wrong = f"{self._name} steps down, but has heard a quorum within an election timeout"
             raise WrongEvent(wrong, CHECK_QUORUM)

@@ -6,14 +6,17 @@ from collections.abc import Mapping
 from math import inf
 
 from conformance.raft.mapping import View
+from conformance.raft.rules.answers import Answers
 from conformance.raft.rules.beliefs import KINDS, READ_FROM, Belief, Beliefs
+from conformance.raft.rules.flow import Flow, check_sizes
 from conformance.raft.rules.leases import Lease
 from conformance.raft.rules.members import Changes
+from conformance.raft.rules.options import Options
 from conformance.raft.rules.reads import Acknowledgements, Reads
 from conformance.raft.rules.timers import RESTARTS, ElectionTimer
 from impl.host import RaftHost, events
-from impl.raft import Entries, Raft
-from impl.raft.messages import AppendReply, Message, ReadRequest, TimeoutNow
+from impl.raft import Entries, Raft, Ready
+from impl.raft.messages import AppendReply, Message, Proposal, ReadRequest, RequestVote, TimeoutNow
 from model_check.behaviour.run import Run
 from spec.raft import Role
 
@@ -24,6 +27,8 @@ OPTIONAL_CHECKS = {
 """The checks that a rename turns off, each with the words in which the report then lists it."""
 
 _WRITES = (events.BeginWrite, events.FinishWrite)
+_PROPOSALS = (events.Propose, events.ProposeBatch)
+_CALLS = (*_PROPOSALS, events.Transfer, events.ChangeMembers)
 
 
 class Rules:
@@ -49,6 +54,9 @@ class Watch:
         self._lease = Lease(host.config)
         self._acknowledgements = Acknowledgements(0)
         self.timer = ElectionTimer(host.config, node, self._change, rules.beliefs.shown)
+        self.options = Options(host, node)
+        self.flow = Flow(host.config, 0)
+        self._answers = Answers(host.id)
         rules.reads.waiting[host.id].clear()
 
     def observe(self, event: events.Event, view: View, appended: Entries | None) -> Belief | None:
@@ -58,6 +66,9 @@ class Watch:
         message = event.message if type(event) is events.Deliver else None
         if message is not None:
             rules.beliefs.receive(message, view)
+            self._answers.receive(message)
+        if type(event) not in _WRITES:
+            self._follow_options(event, message, before, appended)
         if self._config.dynamic_members:
             self._follow_members(event, before, appended)
         if self._config.lease_ticks and event.now is not None:
@@ -72,11 +83,45 @@ class Watch:
             rules.reads.arrive(n, message.context)
         if view.role is Role.LEADER:
             self._follow_acknowledgements(before, message)
+            self._follow_flow(event, before, message)
             self._follow_reads(event)
             if type(event) in _WRITES and view == before:
                 return None  # the next event shows the same beliefs, and half of all are writes
         last, self._belief = self._belief, rules.beliefs.read(n, self._node)
         return None if self._belief == last else self._belief
+
+    def hands_out(self, ready: Ready) -> None:
+        """Check a Ready, after `observe` has seen its event."""
+        self._answers.hands_out(ready)
+        self.options.hands_out(ready)
+        check_sizes(self._config, ready)
+        if self._view.role is Role.LEADER:
+            self.flow.hands_out(ready)
+            self.flow.check_heartbeats(self._change.members.nodes)
+
+    def _follow_options(
+        self, event: events.Event, m: Message | None, before: View, appended: Entries | None
+    ) -> None:
+        if type(event) is events.Tick:
+            self.options.tick()
+        elif type(m) is RequestVote:
+            self.options.meets_candidate(m, before, self._view)
+        elif type(event) in _CALLS:
+            self.options.accepts(event, before, self._change.members)
+        elif type(event) is events.Read and event.now is not None and before.role is Role.LEADER:
+            self.options.reads_by_lease(event.context, self._lease.left(event.now, before))
+        if appended is not None and (type(event) in _PROPOSALS or type(m) is Proposal):
+            self.options.takes_commands(appended, before)
+
+    def _follow_flow(self, event: events.Event, before: View, m: Message | None) -> None:
+        if before.role is not Role.LEADER:
+            self.flow = Flow(self._config, self._view.current_term)
+        elif type(m) is AppendReply:
+            self.flow.receive(m)
+        elif type(event) is events.Tick:
+            self.flow.tick()
+            if self._host.writing is None and not self._host.has_work():
+                self.flow.check_heartbeats(self._change.members.nodes)
 
     def _follow_members(self, event: events.Event, before: View, appended: Entries | None) -> None:
         changes = self._rules.changes
@@ -86,6 +131,7 @@ class Watch:
         if change is not self._change:
             self._change = change
             self.timer.use(change)
+            self.flow.changes_members()
         changes.check_used(event.host, change.members)
         if type(event) in (events.FinishWrite, events.Compact, events.Restart):
             changes.check_applied(event.host)
