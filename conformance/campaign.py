@@ -90,7 +90,8 @@ class Campaign:
         optional = {kind: f"beliefs about {kind}" for kind in self.subject.beliefs}
         optional |= self.subject.optional_checks
         found = [words for check, words in optional.items() if not self.covered[check]]
-        found += [name.removeprefix(CHECK_OFF) for name in self.covered if name.startswith(CHECK_OFF)]
+        marked = [name for name in self.covered if name.startswith(CHECK_OFF)]
+        found += [name.removeprefix(CHECK_OFF) for name in marked]
         if fixed := fixed_numbers(self.subject.cluster.package()):
             found.append(f"small values of {listed(fixed)}, which may be needed as written")
         return found

@@ -87,6 +87,8 @@ class World:
     """This node's clock misses some ticks."""
     brief: bool = False
     """Clients send only one command, and the faults never end. This is cheap enough for the end of every run."""
+    same_members: bool = False
+    """Where members can change, no further change is asked for."""
 
     def __repr__(self) -> str:
         return f"World({', '.join(f'{name}={getattr(self, name)!r}' for name in self._faults())})"
@@ -209,7 +211,7 @@ class Clients:
                 c.cut(*way)
         c.report_losses()
         self._since += [f"{node_names(back)} {'restarts' if len(back) == 1 else 'restart'}"] if back else []
-        self._since += [str(replace(world, down=()))] if replace(world, down=(), late=False, brief=False) != World() else []
+        self._since += [str(replace(world, down=()))] if replace(world, down=(), late=False, brief=False, same_members=False) != World() else []
         if not world.late:
             self._crash()
         if c.has_roles:

@@ -13,13 +13,13 @@ Each seed gives several runs (`runs.py`), in a cluster of 1 to 7 nodes:
   the members change or the clocks of leases drift. In some of these, leaders follow each other
   quickly (`successions.py`).
 - for Raft, runs in which logs diverge far, while one disk is slower than the leaders come and go
-  (`raft/rivalries.py`).
+  (`raft/rivalries.py`), and runs in which a crash interrupts a change (`raft/interruptions.py`).
 
 In random runs of Raft, old messages of every kind arrive again much later (`echoes.py`).
 
 Each run has other settings and another mix of events (`swarm.py`), and some have other quorums
-(`quorums.py`). Limits that stand in the code, such as the most entries in one batch, become small in
-some (`limits.py`). They are found by their use (`large_numbers.py`).
+(`quorums.py`). Limits that stand in the code, such as the most entries in one batch, become small
+in some (`limits.py`). They are found by their use (`large_numbers.py`).
 
 Seeds 0 and 1 also run the scenarios of each protocol. They are correct, scripted runs. Each one is
 the case in which some particular mistake shows. Some also demand what the spec does not, such as

@@ -18,7 +18,7 @@ from impl.host import events
 from impl.host.host import Host
 
 _NEEDED = ("message", "write", "tick", "propose")
-"""Without one of these kinds of events, nothing would happen. Each other kind is off in some runs."""
+"""Without one of these kinds of events, nothing would happen. The others are off in some runs."""
 _PATIENCE = 60
 """After this many messages, other links and disks become slow."""
 _SLOW = 0.03

@@ -6,6 +6,7 @@ import traceback
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from random import Random
 from typing import Any, TypeAlias
 
@@ -34,6 +35,8 @@ SIMULATED_TIME = 1_000_000
 """Microseconds of virtual time."""
 _SCENARIO_SEEDS = 2
 """The first seeds have the scenarios, too. By default, they have clusters of 3 and of 5 nodes."""
+_REPEATED_SIZES = (2, 5, 7, 8)
+"""By default, these early seeds have a size of cluster that an earlier one had."""
 _BRIEF = 5
 """The number of brief runs of a seed."""
 _BRIEF_EVENTS = 1_000
@@ -48,6 +51,8 @@ _SUCCESSIONS = 6
 """The number of further ones in which leaders follow each other quickly."""
 _RIVALRIES = 25
 """The number of runs of a seed in which logs diverge. Under five nodes, they rarely can."""
+_INTERRUPTIONS = 8
+"""Those with interrupted changes of members. They are for small clusters, which need each node."""
 _MORE_ACTIONS = {"silence": 1, "poll": 2}
 """Further actions of the longer ones (`schedules.Player`), and how often each is drawn."""
 BY_HAND = SCRIPTED
@@ -99,6 +104,7 @@ class Runs:
         full_ends: In later seeds, one of so many situations ends with a full recovery.
         brief_runs: The number of brief runs of a seed.
         rivalry: Makes the events of a short run in which logs diverge.
+        interruption: Makes those of one in which changes of members are interrupted.
         optional_checks: What is checked only if the nodes show it, with the words for its absence.
     """
 
@@ -120,6 +126,7 @@ class Runs:
     brief_runs: int = _BRIEF
     optional_checks: Mapping[str, str] = field(default_factory=dict)
     rivalry: Callable[[Any, Random], None] | None = None
+    interruption: Callable[[Any, Random], None] | None = None
 
     @property
     def name(self) -> str:
@@ -165,6 +172,8 @@ class Runs:
         if self.rivalry is not None and nodes > 2:
             count = _RIVALRIES if nodes >= 5 else 2
             yield from (self.rivalries(number, seed, nodes) for number in range(count))
+        if self.interruption is not None and 1 < nodes < 5:
+            yield from (self.interruptions(number, seed, nodes) for number in range(_INTERRUPTIONS))
         if self.draw_features is not None:
             yield from (self.featured(number, seed, nodes) for number in range(_FEATURED))
             if nodes > 2:
@@ -197,9 +206,10 @@ class Runs:
 
     def situation(self, number: int, seed: int, nodes: int) -> Outcome:
         """A short run with one of the situations. Once each size of cluster has had them all, many end briefly."""
-        return self._random_run(
-            f"situation {number} of {seed}", seed, nodes, situation=self.situations[number], brief=seed > 9 and (number + seed) % self.full_ends != 1
-        )
+        brief = seed > 9 and (number + seed) % self.full_ends != 1
+        brief |= seed in _REPEATED_SIZES and (number + seed) % 2 == 0
+        name = f"situation {number} of {seed}"
+        return self._random_run(name, seed, nodes, situation=self.situations[number], brief=brief)
 
     def chaos(self, seed: int, nodes: int, count: int = CHAOTIC_EVENTS) -> Outcome:
         """A run in which anything may happen at any time. At its end the faults stop, and the cluster must serve clients again."""
@@ -291,6 +301,15 @@ class Runs:
             Chaos(cluster, random).lower_limits()
             rivalry(cluster, random)
 
+        return self._followed(go, cluster.checker, cluster.play)
+
+    def interruptions(self, number: int, seed: int, nodes: int) -> Outcome:
+        """A short run in which nodes crash within changes of members."""
+        assert self.interruption is not None, "the implementation has such runs"
+        random = Random(f"interruption {number} of {seed}")
+        settings = self._settings(random, nodes) | IMPATIENT | {"spares": random.randrange(nodes)}
+        cluster = self._start(nodes, random.randrange(1000), **settings)
+        go = partial(self.interruption, cluster, random)
         return self._followed(go, cluster.checker, cluster.play)
 
     def routed(self, number: int, seed: int, nodes: int) -> Outcome:

@@ -31,7 +31,7 @@ class NoSnapshot(events.Event):
 
 @dataclass(slots=True)
 class Offer(events.Event):
-    """The run has sent a message for a leader: one that Raft allows, but the code did not choose."""
+    """The run has sent a message for a leader. Raft allows it, but the code did not choose it."""
 
     messages: list[Message]
     """Empty if the message could not be made."""

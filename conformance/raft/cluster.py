@@ -25,7 +25,8 @@ class Cluster(cluster.Cluster):
     """Its events, with reads, snapshots, transfers of leadership, changes of members and clocks.
 
     The setting `spares` lets the members change. So many of the last nodes are no members at first.
-    With `lease_ticks`, time passes with each tick and with `pause`. With `traced`, the nodes have a tracer.
+    With `lease_ticks`, time passes with each tick and with `pause`.
+    With `traced`, the nodes have a tracer.
     """
 
     hosts: Mapping[int, RaftHost]

@@ -1,7 +1,7 @@
 """Messages that a leader may send, made from its disk.
 
 Raft lets a leader send any part of its log, or its snapshot, at any time. The code makes only a few
-of these choices. A follower must be right for all of them, because the next release may make others.
+of these choices. A follower must be right for all of them: the next release may make others.
 """
 
 from __future__ import annotations

@@ -2,7 +2,8 @@
 
 Once the faults have ended:
 
-1. A change that has begun ends, although no client writes.
+1. A change that has begun ends, although no client writes. If the last one is complete, any
+   majority of its voters serves clients, also those that have not heard of it.
 2. So does a change to any other members. Nodes that come or go may miss its beginning, and logs
    may be compacted at once.
 3. Every member, also a learner, answers a read and applies a command.
@@ -63,7 +64,10 @@ class Operator(Clients):
         if world.in_flight_lost:
             for link in c.links:
                 c.cut(*link)
+        self._serve_without(world.down)
         present = self._settle()
+        if world.same_members:
+            return
         goal = draw_members(self._random, [*c.hosts], present)
         self._change(present, goal)
         for n in goal.nodes:
@@ -75,6 +79,28 @@ class Operator(Clients):
         self._write(1)
         if not world.brief:
             self._change(self._settle(), Members(tuple(c.hosts)))
+
+    def _serve_without(self, down: tuple[int, ...]) -> None:
+        """Send a command while some nodes are down, if the others must be able to commit it."""
+        members = self._final_members()
+        if members is None or not down:
+            return
+        if 2 * len({*members.voters} - {*down}) > len(members.voters):
+            self._leave_down([n for n in self.cluster.hosts if n in down or n not in members.nodes])
+            self._write(1)
+
+    def _final_members(self) -> Members | None:
+        """The end of a change, if it is committed, and no log can hold a later one."""
+        hosts = self.cluster.hosts
+        if any(host.writing is not None or host.has_work() for host in hosts.values()):
+            return None
+        storages = {n: host.disk.storage for n, host in hosts.items()}
+        ends = {n: (s.term(s.last_index()), s.last_index()) for n, s in storages.items()}
+        for n, host in hosts.items():
+            is_newest = host.node is not None and ends[n] == max(ends.values())
+            if is_newest and host.applied_index == ends[n][1] and host.applied_members.is_settled:
+                return host.applied_members
+        return None
 
     def _settle(self) -> Members:
         self._leave_down([])

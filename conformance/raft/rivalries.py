@@ -136,10 +136,11 @@ class Rivalry:
             if host.applied_index == host.disk.storage.last_index():
                 break
         if host.can_compact() and random.random() < 0.6:
-            c.compact(leader, random.randint(0, host.applied_index - host.disk.storage.first_index()))
+            most = host.applied_index - host.disk.storage.first_index()
+            c.compact(leader, random.randint(0, most))
 
     def _tell_the_slow_node(self, leader: int) -> None:
-        """It gets what the leader has sent, and mostly the whole log, as the leader might send it."""
+        """It gets what the leader has sent. Mostly, it is also offered the whole log."""
         c, random, slow = self._cluster, self._random, self._slow
         if random.random() < 0.2:
             c.offer_any(leader, slow)

@@ -13,6 +13,7 @@ from conformance.making.runs import Runs, with_settings
 from conformance.making.situations import MOST_TICKS, answer, propose_many, reboot, round_trip, talk, tell
 from conformance.raft.cluster import Cluster
 from conformance.raft.duties import DUTIES
+from conformance.raft.interruptions import interrupt_changes
 from conformance.raft.rivalries import Rivalry
 from conformance.raft.routes.follow import stored_routes
 from conformance.raft.rules.watch import OPTIONAL_CHECKS
@@ -259,7 +260,7 @@ def draw_settings(random: Random) -> dict[str, Any]:
 
 
 def draw_features(random: Random, nodes: int) -> dict[str, Any]:
-    """Settings with changing members, leases, or both, and sometimes a tracer. Long leases outlast an election."""
+    """Changing members, leases or both, and sometimes a tracer. Long leases outlast an election."""
     members = {"spares": random.randrange(nodes)}
     leases = {"lease_ticks": random.choice([1, 3, 12]), "max_drift": random.choice([0, 0.05, 0.3])}
     features: dict[str, Any] = dict(random.choice([members, members, leases, members | leases]))
@@ -281,5 +282,6 @@ RUNS = Runs(
     full_ends=7,
     brief_runs=3,
     rivalry=lambda cluster, random: Rivalry(cluster, random).play(),
+    interruption=interrupt_changes,
 )
 """How `impl/raft` is run."""

@@ -125,6 +125,27 @@ RARE_CALLS = (
 )
 
 
+def _demoted_candidate_has_no_vote(count_vote, node, voter, granted):
+    if voter != node.id or voter not in node.members.learners or voter in node.members.voters:
+        count_vote(node, voter, granted)
+
+
+def _learner_has_no_vote(handle, node, m):
+    if node.id not in node.members.nodes or node.id in node.voters.nodes:
+        handle(node, m)
+
+
+INTERRUPTED_CHANGES = (
+    Replacement(
+        "a demoted candidate skips its own vote",
+        "election.count_vote",
+        _demoted_candidate_has_no_vote,
+    ),
+    Replacement("a learner does not vote", "election.handle_request_vote", _learner_has_no_vote),
+)
+"""After scylladb #10618 and tikv/raft-rs #57."""
+
+
 def _with(**changes):
     """The function sees other options."""
 

@@ -14,7 +14,7 @@ from conformance.raft import Cluster, offers
 from conformance.raft.rules import answers, flow, leases, options, timers
 from conformance.raft.scenarios import RUNS
 from impl.raft import Config, StorageError
-from tests.conformance.rare_mutants import OPTIONS, RARE_CALLS, REPLACED_WRITES
+from tests.conformance.rare_mutants import INTERRUPTED_CHANGES, OPTIONS, RARE_CALLS, REPLACED_WRITES
 
 RULES = {
     "election_ticks": [timers.MUST],
@@ -34,13 +34,14 @@ RULES = {
 
 def first_failure(*kinds):
     """Of the runs of the plain command. No scripted run is among them."""
-    counts = {"rivalries": 25, "featured": 12, "successions": 6}
+    counts = {"rivalries": 25, "featured": 12, "interruptions": 8}
+    sizes = {"rivalries": (5, 7), "featured": MIX, "interruptions": (2, 3, 4)}
     for seed in range(SEEDS):
         nodes = MIX[seed % len(MIX)]
         for kind in kinds:
             if kind == "chaos":
                 outcomes = [RUNS.chaos(seed, nodes)]
-            elif nodes >= {"rivalries": 5, "successions": 3}.get(kind, 1):
+            elif nodes in sizes[kind]:
                 outcomes = (getattr(RUNS, kind)(k, seed, nodes) for k in range(counts[kind]))
             else:
                 continue
@@ -69,6 +70,14 @@ def test_correct_code_passes_rivalries_and_gets_offers():
 def test_a_mistake_with_a_replaced_write_is_found(mutant):
     failure = assert_is_found(mutant, "rivalries")
     assert type(failure.error) in (RefinementViolation, StorageError)
+    assert failure.play.replay()[0] is None
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("mutant", INTERRUPTED_CHANGES, ids=lambda m: m.name)
+def test_a_mistake_in_an_interrupted_change_is_found(mutant):
+    failure = assert_is_found(mutant, "interruptions")
+    assert type(failure.error) is Stuck
     assert failure.play.replay()[0] is None
 
 

@@ -131,8 +131,8 @@ class Options:
         held = self._bytes(self._host.applied_index + 1, view.last_index)
         limit = self._config.max_uncommitted_bytes
         if not held or held + size <= limit:
-            wrong = f"{self._name} refuses {size} bytes, but holds only {held}; the limit is {limit}"
-            raise WrongEvent(wrong, UNCOMMITTED)
+            wrong = f"{self._name} refuses {size} bytes, but holds only {held} uncommitted ones"
+            raise WrongEvent(f"{wrong}; the limit is {limit}", UNCOMMITTED)
 
     def _check_redirection(self, named: int | None) -> None:
         if self._host.writing is not None or self._host.has_work():

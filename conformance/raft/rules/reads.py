@@ -127,7 +127,8 @@ class Reads(reads.Reads):
         heard = self.waiting.keys() - self._unheard(n, answer.context)
         confirmed = any(is_quorum(members, heard) for members in read.configurations)
         if not read.allowed or not (confirmed or read.lease_left >= 0):
-            raise WrongEvent(f"{answers}, but no quorum has confirmed the leader{ended}", _CONFIRMED)
+            wrong = f"{answers}, but no quorum has confirmed the leader"
+            raise WrongEvent(wrong + ended, _CONFIRMED)
         if answer.read_index > self.highest_commit:
             wrong = f"{answers} at index {answer.read_index}, which is not committed"
             raise WrongEvent(wrong, _COMMITTED)

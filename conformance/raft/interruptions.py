@@ -1,0 +1,50 @@
+"""Short runs in which a node crashes at some stage of a change of members.
+
+A stage lasts only one round of messages, so a crash at a random moment nearly always misses it.
+"""
+
+from __future__ import annotations
+
+from random import Random
+
+from conformance.judging.progress import World, leader_of
+from conformance.making.situations import rest, settle
+from conformance.raft.cluster import Cluster
+from conformance.raft.mapping import members_of
+from conformance.raft.operator import draw_members
+
+_CHANGES = 3
+_ROUNDS = 12
+"""Without faults, a change ends within so many rounds of messages."""
+
+
+def interrupt_changes(c: Cluster, random: Random) -> None:
+    """Ask for some changes, and interrupt each. Raises Stuck if the cluster does not recover."""
+    settle(c)
+    for _ in range(_CHANGES):
+        leader = leader_of(c)
+        if leader is None:
+            return
+        goal = draw_members(random, rest(c), members_of(c.hosts[leader]))
+        c.change_members(leader, goal.voters, goal.learners)
+        c.work(leader)
+        for _ in range(random.choice([0, 1, 1, 2])):
+            _reach_next_stage(c, leader)
+        victim = random.choice([leader, random.choice(goal.nodes)])
+        c.crash(victim)
+        c.isolate(victim)
+        if victim != leader:
+            c.talk(rest(c, victim), _ROUNDS)
+        # The node comes back, and the leader goes if the others can do without it.
+        down = () if victim == leader else (leader,)
+        c.recover(World(down=down, in_flight_lost=True, brief=True, same_members=True))
+
+
+def _reach_next_stage(c: Cluster, leader: int) -> None:
+    """All nodes talk, until the leader has written the next configuration. No other node has it."""
+    before = c.stage(leader)
+    for _ in range(_ROUNDS):
+        if before is None or c.stage(leader) != before:
+            return
+        c.talk(rest(c), 1)
+        c.work(leader)
