@@ -10,6 +10,7 @@ from conformance.making.chaos import Chaos
 from conformance.making.echoes import echo
 from conformance.making.runs import UNDECIDED
 from conformance.making.schedules import Guide
+from conformance.making.situations import pass_time, rest
 from conformance.raft import Cluster
 from conformance.raft.routes.follow import stored_routes
 from conformance.raft.routes.search import find, searches
@@ -73,11 +74,11 @@ def test_messages_of_every_kind_come_back():
     c, random = Cluster(3, election_ticks=3), Random(0)
     chaos = Chaos(c, random, RUNS.situations)
     for situation in RUNS.situations:
+        pass_time(c, rest(c), 8)  # a situation needs a leader that the others know
         chaos.situation(situation)
         for n in c.hosts:
             c.restart(n)
             echo(c, n, random)
-        c.elect(1)
     again = [effect.message for effect in c.play().effects() if effect.move[0] == "redeliver"]
     assert {*map(type, again)} == {*get_args(Message)}
 
