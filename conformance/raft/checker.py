@@ -275,6 +275,7 @@ class Checker(RefinementChecker):
             found = self.comparison.of_view(t.state, e.view)
             if found and not self._explain_otherwise(t, e, mark, sent):
                 raise self._violation(t, mark, e.event, found, number=e.number, batch=[e], after=e.view)
+            self.search.acknowledge_commit(t.state, e, sent)
             t.state.commit_index = e.view.commit_index
             try:
                 if e.belief is not None:

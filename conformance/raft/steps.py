@@ -92,10 +92,14 @@ class RaftSearch(StepSearch):
     def _append_entries(self, s: NodeState, e: NodeEvent, m: messages.AppendEntries, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
         if m.term != e.view.current_term:
             return  # a refusal tells only the term
-        if not e.changed:
-            reply = AppendReply(Term(m.term), s.node, True, Index(m.prev_log_index + len(m.entries.terms)))
-            if reply in self.run.peek("append_replies"):
-                return  # the step would change nothing
+        last = m.prev_log_index + len(m.entries.terms)
+        reply = AppendReply(Term(m.term), s.node, True, Index(last))
+        if not e.changed and reply in self.run.peek("append_replies"):
+            return  # the step would change nothing
+        # Only lengths are compared after an event, so this wrong guess would show too late.
+        differs = last == e.view.last_index and m.entries.terms[-1:] not in ([], [e.view.last_term])
+        if differs and ("append_replies", reply) not in self.translation.translate_all(sent):
+            return  # the node has ignored the entries
         self.take("handle_append_entries", s.node, in_spec)
 
     def _append_reply(self, s: NodeState, e: NodeEvent, m: messages.AppendReply, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
@@ -193,6 +197,19 @@ class RaftSearch(StepSearch):
         if not prev < match or not is_part_of(log, m):
             return m
         return replace(m, prev_log_index=match, prev_log_term=log[match - 1].term, entries=Window(Index, int(match), tuple(log[match:last])))
+
+    def acknowledge_commit(
+        self, s: NodeState, e: NodeEvent, sent: Sequence[messages.Message]
+    ) -> None:
+        """A follower may answer entries before its commit index with that index, as in etcd."""
+        m, view = e.message, e.view
+        if type(m) is not messages.AppendEntries or m.prev_log_index >= view.commit_index:
+            return
+        reply = AppendReply(Term(view.current_term), s.node, True, Index(view.commit_index))
+        if m.term != view.current_term or reply in self.run.peek("append_replies"):
+            return
+        if ("append_replies", reply) in self.translation.translate_all(sent):
+            self.take("acknowledge_committed", s.node)
 
     def acknowledge(self, s: NodeState, sent: Sequence[messages.Message]) -> None:
         """Find what the spec has acknowledged where a follower acknowledges fewer entries than it holds."""

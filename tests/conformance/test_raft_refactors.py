@@ -17,6 +17,7 @@ from conformance.raft.scenarios import RUNS
 from impl.raft import replication
 from impl.raft.messages import AppendReply
 from impl.raft.state import State
+from spec.raft import Node
 from tests.conformance.planting import Replacement, keeping
 
 
@@ -72,6 +73,41 @@ def test_a_correct_change_passes(name, seeds):
         for function, instead in REFACTORS[name].items():
             stack.enter_context(Replacement(name, function, instead).in_place())
         assert_conforms(seeds)
+
+
+@pytest.mark.parametrize("last", [1, 3], ids=["only committed entries", "further entries"])
+def test_the_first_answer_to_a_new_leader_may_be_the_commit_index(last):
+    c = Cluster(3, election_ticks=2, pre_vote=False, check_quorum=False)
+    c.elect(1)
+    c.propose(1)
+    c.calm(4)
+    c.stand(2)
+    round_trip(c, 2, 1)
+    c.work(2)
+    c.cut(2, 3)
+    c.offer(2, 3, 1, last)
+    as_etcd = Replacement("etcd", "replication.handle_append_entries", answers_with_its_commit_index)
+    with as_etcd.in_place():
+        c.deliver(2, 3)
+    c.work(3)
+    assert (c.links[3, 2][-1].term, c.links[3, 2][-1].match_index) == (2, 2)
+
+
+def test_a_follower_may_ignore_entries_that_would_replace_as_many():
+    c = Cluster(5, election_ticks=2, pre_vote=False, check_quorum=False)
+    c.stand(1)
+    round_trip(c, 1, 2, 3)
+    round_trip(c, 1, 5)
+    c.isolate(1)
+    c.stand(2)
+    round_trip(c, 2, 3, 4, 5)
+    c.work(2)
+    with Replacement("ignores", "replication.handle_append_entries", lambda *_: None).in_place():
+        c.deliver_all(2, 5)
+    c.begin_idle(5)  # the checker judges an event with the next Ready
+    c.finish(5)
+    assert (c.role(2), c.hosts[5].node.log.last_index) == ("leader", 1)
+    assert c.checker.run.peek("log", Node(4))[-1].term == c.hosts[5].node.log.last_term == 1
 
 
 def test_a_busy_follower_may_drop_entries():
