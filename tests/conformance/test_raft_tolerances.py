@@ -76,7 +76,7 @@ def test_a_vote_that_comes_later_is_still_the_only_one(monkeypatch):
         return [m] if before is None else [m, replace(before, vote_granted=True)]
 
     alter(monkeypatch, "send_after_write", later)
-    assert "must not forget that it voted" in found()
+    assert "but had already voted for" in found()
 
 
 def handle_before(monkeypatch, kind: type, change) -> None:

@@ -48,6 +48,7 @@ def test_duty_1_a_crash_between_the_writes_leaves_a_state_to_restart_from(writte
     c.elect(1).propose(b"a")
     c.settle()
     c.heal()
+    c[1].progress[2].probe(1)  # as if no probe had been lost: this one has entries
     c[1].tick()
     c.work(1)
     c.deliver(lambda m: m.receiver == 2)

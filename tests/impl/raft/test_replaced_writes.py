@@ -80,6 +80,7 @@ def test_an_applied_entry_can_be_compacted_after_the_end_of_its_write_was_replac
     c.talk(1, 2)
     c.network.clear()
     c[1].propose(b"a")
+    c[1].node.progress[3].probe(1)  # as if no probe had been lost: this one has entries
     c[1].tick()
     c.network += c[1].begin_write()
     c.deliver(1, 3)

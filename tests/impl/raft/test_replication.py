@@ -234,7 +234,13 @@ class TestFlow:
         node.propose(b"a")
         assert finish(node, storage).messages == []
         node.tick()
-        assert [len(m.entries) for m in finish(node, storage).messages] == [2, 2]
+        assert [len(m.entries) for m in finish(node, storage).messages] == [0, 0]
+
+    def test_a_read_does_not_repeat_the_entries_of_a_probe(self):
+        node, storage = leader_with_log([])
+        assert [len(m.entries) for m in finish(node, storage).messages] == [1, 1]
+        node.read(b"r")
+        assert [len(m.entries) for m in finish(node, storage).messages] == [0, 0]
 
     def test_proposals_between_two_readies_travel_together(self):
         node, storage = replicating()
