@@ -13,6 +13,7 @@ Also in this folder:
 - `report/`: what commands print.
 - `explorer/`: the pages in the browser.
 - `serve/`: etcd's API on a replica.
+- `objects.py`: the public names of the ready objects on a replica.
 - `former/`: the commands, options and names of earlier releases.
 """
 
@@ -24,6 +25,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from impl.runtime.client.blocking import BlockingClient as BlockingClient
+    from impl.runtime.client.client import Client as Client
     from impl.runtime.errors import CommandFailed as CommandFailed
     from impl.runtime.errors import DamagedFile as DamagedFile
     from impl.runtime.errors import DiskError as DiskError
@@ -36,14 +39,16 @@ if TYPE_CHECKING:
     from impl.runtime.errors import ResultLost as ResultLost
     from impl.runtime.errors import Stopped as Stopped
     from impl.runtime.errors import WrongFolder as WrongFolder
+    from impl.runtime.machine.long_work import Copy as Copy
     from impl.runtime.machine.long_work import LongWork as LongWork
     from impl.runtime.machine.sessions import StateMachine as StateMachine
+    from impl.runtime.network.certificates import TLS as TLS
     from impl.runtime.network.discovery import discover as discover
-    from impl.runtime.network.endpoints import TLS as TLS
     from impl.runtime.replica.blocking import BlockingReplica as BlockingReplica
     from impl.runtime.replica.replica import Replica as Replica
     from impl.runtime.replica.salvaging import salvage as salvage
     from impl.runtime.replica.status import Status as Status
+    from impl.runtime.roster import Lease as Lease
     from impl.runtime.testing.simulated import assert_replicates as assert_replicates
     from ionian.report.proving import ProofResult as ProofResult
     from ionian.report.proving import assert_proved as assert_proved
@@ -91,7 +96,11 @@ _RUNTIME = {
     "StateMachine": "impl.runtime.machine.sessions",
     "LongWork": "impl.runtime.machine.long_work",
     "discover": "impl.runtime.network.discovery",
-    "TLS": "impl.runtime.network.endpoints",
+    "TLS": "impl.runtime.network.certificates",
+    "Copy": "impl.runtime.machine.long_work",
+    "Lease": "impl.runtime.roster",
+    "Client": "impl.runtime.client.client",
+    "BlockingClient": "impl.runtime.client.blocking",
     "BlockingReplica": "impl.runtime.replica.blocking",
     "Replica": "impl.runtime.replica.replica",
     "salvage": "impl.runtime.replica.salvaging",

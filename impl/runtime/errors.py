@@ -29,6 +29,10 @@ class ResultLost(ReplicaError):
     """The command was applied. This node learned so from a snapshot, which lacks the result."""
 
 
+class ClaimLost(ReplicaError):
+    """A lock or a taken item was not renewed in time, so another process may have it now."""
+
+
 class Diverged(ReplicaError):
     """A command had another outcome on this node than on others, so this node has stopped."""
 
@@ -41,6 +45,10 @@ class DiskError(ReplicaError):
     """The folder cannot be used: it is locked, or a read, a write or a sync has failed."""
 
 
+class NoDescriptor(DiskError):
+    """The process has no free file descriptor at the moment. Nothing was written."""
+
+
 class DamagedFile(DiskError):
     """A file is missing, or is not what was written."""
 
@@ -51,3 +59,11 @@ class WrongFolder(DiskError):
 
 REPLACE_IT = "replace this member by one with a new id and an empty folder"
 MEND_IT = f"start it with the same code as the others, or {REPLACE_IT}"
+
+
+def described(error: BaseException) -> str:
+    """An error in one line. One that is not a replica's has its type and its notes."""
+    if isinstance(error, ReplicaError):
+        return str(error)
+    text = f"{type(error).__name__}: {error}".removesuffix(": ")
+    return "; ".join([text, *getattr(error, "__notes__", ())])

@@ -8,13 +8,29 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from msgspec import Meta, Struct
+from msgspec import Meta, Struct, field
 from msgspec.structs import replace
 
 NodeId = Annotated[int, Meta(gt=0, le=2**63 - 1)]
 
 DISPUTED = ""
 """In place of a folder's name: two folders have used this id, so neither is accepted."""
+
+
+class Move(Struct, frozen=True, array_like=True):
+    """A call has given a node another address. The move with the highest stamp counts."""
+
+    address: str
+    stamp: int
+
+
+class Lease(Struct, frozen=True):
+    """Lets a leader answer reads alone. All nodes need the same values."""
+
+    seconds: float
+    """For this long after it made its last committed entry."""
+    max_drift: float
+    """Reads are linearizable while each clock's rate is within this share of the true rate."""
 
 
 class Roster(Struct, frozen=True, omit_defaults=True):
@@ -33,6 +49,34 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     addresses: dict[NodeId, str]
     version: int = 0
     """That of the object's `apply` in this life. 0 in a release without versions and digests."""
+    given: dict[NodeId, str] = field(default_factory=dict)
+    """The addresses in `members` at the start of this life."""
+    moves: dict[NodeId, Move] = field(default_factory=dict)
+    lease: Lease | None = None
+
+    @property
+    def is_first_release(self) -> bool:
+        """Whether the node runs 195e72b9, which closes a connection at an unknown frame."""
+        return self.version == 0
+
+    def address(self, node: int) -> str:
+        """Where a node is dialed; empty if that is unknown."""
+        if node in self.moves and node != self.node:
+            return self.moves[node].address
+        return self.given.get(node) or self.addresses.get(node, "")
+
+    def started_with(self, given: dict[int, str]) -> Roster:
+        """This roster with the user's addresses. One that the user has changed outranks a move."""
+        moves = dict(self.moves)
+        for node in moves.keys() & given.keys() & self.given.keys():
+            if given[node] != self.given[node]:
+                moves[node] = Move(given[node], moves[node].stamp)
+        return replace(self, addresses=self.addresses | given, given=given, moves=moves)
+
+    def moved(self, node: int, address: str, now: int) -> Roster:
+        """This roster with a move that outranks all that it knows."""
+        stamp = max(now, self.moves[node].stamp + 1) if node in self.moves else now
+        return replace(self, moves=self.moves | {node: Move(address, stamp)})
 
     def objection(self, other: Roster) -> str:
         """Why two nodes must not work together; empty if they may. Both come to the same result."""
@@ -44,6 +88,9 @@ class Roster(Struct, frozen=True, omit_defaults=True):
             return f"{began}; a node that comes later needs join=True"
         if self.origin != other.origin:
             return f"{nodes} did not begin from the same backup"
+        if self.lease != other.lease:
+            differ = f"{nodes} have different leases, {self.lease} and {other.lease}"
+            return f"{differ}; stop all nodes before you change lease="
         for judge, judged in ((other, self), (self, other)):
             if judge.disowns(judged):
                 known = f"node {judge.node} knows node {judged.node} with another folder"
@@ -68,4 +115,8 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         addresses = other.addresses | self.addresses
         if other.node in other.addresses:  # a node knows its own address best
             addresses[other.node] = other.addresses[other.node]
-        return replace(self, folders=folders, addresses=addresses)
+        moves = dict(self.moves)
+        for node, move in other.moves.items():
+            if node not in moves or move.stamp > moves[node].stamp:
+                moves[node] = move
+        return replace(self, folders=folders, addresses=addresses, moves=moves)

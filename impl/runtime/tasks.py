@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import Callable, Coroutine
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
-from contextvars import copy_context
+from collections.abc import AsyncIterator, Callable, Coroutine
+from contextlib import ExitStack, asynccontextmanager, suppress
 from typing import TypeVar
+
+from impl.runtime.system.present import system
+from impl.runtime.system.threads import last_work
 
 T = TypeVar("T")
 
@@ -20,17 +21,18 @@ class Tasks:
 
     def __init__(self, fail: Callable[[BaseException], None]) -> None:
         self.fail = fail
-        self._running: set[asyncio.Task[object]] = set()
-        self._closed = False
+        self._running: dict[asyncio.Task[object], None] = {}
+        """Not a set: in a simulation, the order of cancelling must repeat."""
+        self.is_closed = False
 
     def spawn(self, work: Coroutine[object, None, T], *, vital: bool = True) -> asyncio.Task[T]:
         """Start a task. If it is not vital, the caller must await it and handle its errors."""
         task = asyncio.create_task(work)
-        self._running.add(task)
-        task.add_done_callback(self._running.discard)
+        self._running[task] = None
+        task.add_done_callback(self._running.pop)
         if vital:
             task.add_done_callback(self._check)
-        if self._closed:
+        if self.is_closed:
             task.cancel()
         return task
 
@@ -41,28 +43,24 @@ class Tasks:
 
     async def close(self) -> None:
         """Cancel all tasks, and wait for their end."""
-        self._closed = True
+        self.is_closed = True
         while self._running:
             for task in self._running:
                 task.cancel()
             await asyncio.wait(self._running)
 
 
+def begin_in_thread(work: Callable[[], T]) -> asyncio.Future[T]:
+    """Begin blocking work in a new thread."""
+    return last_work(system().worker("ionian-work"), work)
+
+
 async def in_thread(work: Callable[[], T]) -> T:
-    """Do blocking work in a new thread: the program may keep the loop's own threads busy.
+    """Do blocking work in a new thread.
 
     A cancelled call still waits for the work, so its caller can safely close what the work uses.
     """
-
-    def guarded() -> T:
-        try:
-            return work()
-        except StopIteration as error:  # a future cannot hold it, and would never end
-            raise RuntimeError("a call raised StopIteration") from error
-
-    executor = ThreadPoolExecutor(1, "ionian-work")
-    done = asyncio.wrap_future(executor.submit(copy_context().run, guarded))
-    executor.shutdown(wait=False)
+    done = begin_in_thread(work)
     try:
         return await asyncio.shield(done)
     finally:
@@ -70,3 +68,13 @@ async def in_thread(work: Callable[[], T]) -> T:
             with suppress(asyncio.CancelledError):
                 await asyncio.wait([done])
         done.exception()  # after a cancellation, nobody else asks for it
+
+
+@asynccontextmanager
+async def closed_in_thread() -> AsyncIterator[ExitStack]:
+    """A stack for files that threads open. On a disk that hangs, closing them hangs, too."""
+    opened = ExitStack()
+    try:
+        yield opened
+    finally:
+        await in_thread(opened.close)

@@ -12,8 +12,11 @@ The rules:
 5. A start changes nothing until it has read and checked everything.
 
 The commit index is not stored, so it cannot be ahead of the log. Compaction writes a new log in
-place of the old one: there are no segments, of which one could go missing unnoticed.
+place of the old one: there are no segments, of which one could go missing unnoticed. While the
+process has no free descriptor, the new log's first record is appended to the old log instead.
 
-- `files.py`: all calls to the operating system. `records.py`: checksums, and torn ends.
+Only threads touch the folder, so a disk that hangs never blocks the event loop.
+
+- `files.py`: files that appear whole or not at all. `records.py`: checksums, and torn ends.
 - `log.py`: the host's `Disk`. `writer.py`: its thread. `snapshots.py`: snapshots and backups.
 """

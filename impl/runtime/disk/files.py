@@ -1,17 +1,17 @@
-"""Durable changes of the files in one folder."""
+"""Durable changes of the files in one folder, and reading them."""
 
 from __future__ import annotations
 
 import errno
-import fcntl
 import os
-import secrets
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import closing, suppress
+from functools import partial
 from pathlib import Path
 from typing import ParamSpec, TypeVar
 
-from impl.runtime.errors import DiskError
+from impl.runtime.errors import DamagedFile, DiskError, NoDescriptor
+from impl.runtime.system.present import system
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -19,15 +19,27 @@ T = TypeVar("T")
 UNFINISHED = ".ionian-unfinished"
 
 
-class Folder:
-    """An open folder; it is made if it is missing. After one error, all changes raise DiskError."""
+def _error(text: str, cause: OSError) -> DiskError:
+    kind = NoDescriptor if cause.errno in (errno.EMFILE, errno.ENFILE) else DiskError
+    return kind(f"{text}: {cause.strerror or cause}")
 
-    def __init__(self, path: Path) -> None:
+
+class Folder:
+    """An open folder. After one error, all changes raise DiskError. NoDescriptor is no such error.
+
+    It stays the same folder if it is renamed. `path` is then only its name in messages.
+    """
+
+    def __init__(self, path: Path, *, make: bool = True) -> None:
         self.path = path.absolute()
+        self.system = system()
+        self.calls = self.system.files
         self._failure = ""
-        self.attempt("make the folder", _make_folder, self.path)
+        if make:
+            self.attempt("make the folder", self.calls.make_folder, self.path)
         flags = os.O_RDONLY | os.O_DIRECTORY
-        self._descriptor = self.attempt("open the folder", os.open, self.path, flags)
+        opening = partial(self.calls.open, None, str(self.path), flags)
+        self.descriptor = self.attempt("open the folder", opening)
 
     def attempt(self, what: str, call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
         """Call the operating system, unless an earlier call has failed."""
@@ -35,14 +47,16 @@ class Folder:
             raise DiskError(self._failure)
         try:
             return call(*args, **kwargs)
-        except OSError as error:
-            self._failure = f"{self.path}: cannot {what}: {error.strerror or error}"
-            raise DiskError(self._failure) from error
+        except OSError as cause:
+            error = _error(f"{self.path}: cannot {what}", cause)
+            if type(error) is not NoDescriptor:
+                self._failure = str(error)
+            raise error from cause
 
     def lock(self) -> None:
         """Keep other replicas out, until `close` or the end of the process."""
         try:
-            fcntl.flock(self._descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            self.calls.lock(self.descriptor)
         except BlockingIOError:
             fix = "stop that one, or give each replica its own folder"
             raise DiskError(f"{self.path} is locked by another replica; {fix}") from None
@@ -51,24 +65,29 @@ class Folder:
 
     def names(self) -> list[str]:
         """The names of the files."""
-        return self.attempt("list the folder", lambda: os.listdir(self.path))
+        return self.attempt("list the folder", self.calls.names, self.descriptor)
+
+    def read(self, name: str) -> bytes:
+        """The whole content of a file."""
+        with closing(Source(self.path / name, self)) as source:
+            return source.read(source.size, 0)
 
     def remove(self, name: str) -> None:
         """Delete a file that is not needed. A crash may bring it back."""
         if not self._failure:
             with suppress(OSError):
-                os.unlink(self.path / name)
+                self.calls.remove(self.descriptor, name)
 
     def sync(self) -> None:
         """Make the names of the files durable."""
-        self.attempt("sync the folder", _sync, self._descriptor, data_only=False)
+        self.attempt("sync the folder", self.calls.sync_folder, self.descriptor)
 
     def close(self) -> None:
         """Release the folder and its lock."""
         self._failure = f"{self.path} is closed"
         with suppress(OSError):
-            fcntl.flock(self._descriptor, fcntl.LOCK_UN)  # a forked child would keep the lock
-        os.close(self._descriptor)
+            self.calls.unlock(self.descriptor)
+        self.calls.close(self.descriptor)
 
 
 class File:
@@ -76,67 +95,67 @@ class File:
 
     def __init__(self, folder: Folder, name: str, *, new: bool) -> None:
         self._folder = folder
+        self._calls = folder.calls
         self._name = name
-        self._path = folder.path / (f"{name}.{secrets.token_hex(4)}{UNFINISHED}" if new else name)
+        self._present_name = f"{name}.{folder.system.token(4)}{UNFINISHED}" if new else name
         flags = os.O_WRONLY | (os.O_CREAT | os.O_EXCL if new else 0)
-        self._descriptor = folder.attempt(f"open {name}", os.open, self._path, flags, 0o600)
+        opening = partial(self._calls.open, folder.descriptor, self._present_name, flags)
+        self._descriptor = folder.attempt(f"open {name}", opening)
 
     def write(self, data: bytes, offset: int) -> None:
         """Write all of the data."""
-        self._folder.attempt(f"write {self._name}", _write, self._descriptor, data, offset)
+        write = self._calls.write
+        self._folder.attempt(f"write {self._name}", write, self._descriptor, data, offset)
 
     def truncate(self, size: int) -> None:
         """Cut the end off."""
-        self._folder.attempt(f"truncate {self._name}", os.ftruncate, self._descriptor, size)
+        self._folder.attempt(f"truncate {self._name}", self._calls.truncate, self._descriptor, size)
 
     def sync(self) -> None:
         """Make the content durable."""
-        self._folder.attempt(f"sync {self._name}", _sync, self._descriptor, data_only=True)
+        self._folder.attempt(f"sync {self._name}", self._calls.sync, self._descriptor)
 
     def publish(self) -> None:
         """Make a new file durable under its name. A crash leaves all of it, or the old file."""
         self.sync()
-        path = self._folder.path / self._name
-        self._folder.attempt(f"rename {self._name}", os.replace, self._path, path)
-        self._path = path
+        names = (self._folder.descriptor, self._present_name, self._name)
+        self._folder.attempt(f"rename {self._name}", self._calls.rename, *names)
+        self._present_name = self._name
         self._folder.sync()
 
     def close(self) -> None:
         """Close the file. A new one that was not published is deleted."""
         with suppress(OSError):
-            os.close(self._descriptor)
-            if self._path.name != self._name:
-                os.unlink(self._path)
+            self._calls.close(self._descriptor)
+            if self._present_name != self._name:
+                self._calls.remove(self._folder.descriptor, self._present_name)
 
 
-def _write(descriptor: int, data: bytes, offset: int) -> None:
-    most = 1 << 30  # systems write less than 2 GiB in one call
-    for start in range(0, len(data), most):
-        part = data[start : start + most]
-        written = os.pwrite(descriptor, part, offset + start)
-        if written != len(part):
-            raise OSError(errno.ENOSPC, f"wrote {written} of {len(part)} bytes; is the disk full?")
+class Source:
+    """A file that is open for reading. With a folder, only the last name of the path counts."""
 
-
-def _sync(descriptor: int, *, data_only: bool) -> None:
-    if hasattr(fcntl, "F_FULLFSYNC"):  # on macOS, fsync leaves the data in the drive's cache
-        fcntl.fcntl(descriptor, fcntl.F_FULLFSYNC)
-    elif data_only:
-        os.fdatasync(descriptor)
-    else:
-        os.fsync(descriptor)
-
-
-def _make_folder(path: Path) -> None:
-    if not path.parent.exists():
-        _make_folder(path.parent)
-    if not path.exists():
-        with suppress(FileExistsError):
-            os.mkdir(path)
-    # Also if it was there: whoever made it may not have synced its name.
-    with suppress(PermissionError):
-        parent = os.open(path.parent, os.O_RDONLY)
+    def __init__(self, path: Path, folder: Folder | None) -> None:
+        self._path = path
+        self._calls = system().files if folder is None else folder.calls
         try:
-            _sync(parent, data_only=False)
-        finally:
-            os.close(parent)
+            if folder is None:
+                self._descriptor = self._calls.open(None, str(path), os.O_RDONLY)
+            else:
+                self._descriptor = self._calls.open(folder.descriptor, path.name, os.O_RDONLY)
+            self.size = self._calls.size(self._descriptor)
+        except FileNotFoundError:
+            raise DamagedFile(f"{path} is missing") from None
+        except OSError as error:
+            raise _error(f"cannot open {path}", error) from error
+
+    def read(self, size: int, offset: int) -> bytes:
+        """So many bytes; fewer at the end of the file."""
+        try:
+            return self._calls.read(self._descriptor, min(size, self.size), offset)
+        except OSError as error:
+            raise _error(f"cannot read {self._path}", error) from error
+
+    def close(self) -> None:
+        """Close the file."""
+        with suppress(OSError):
+            self._calls.close(self._descriptor)

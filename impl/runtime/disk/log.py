@@ -6,7 +6,6 @@ when the file was made. A node reads from a copy in memory.
 
 from __future__ import annotations
 
-import secrets
 from collections.abc import Sized
 from typing import TypeAlias
 
@@ -16,6 +15,7 @@ from impl.host.raft_host import Write
 from impl.raft import Entries, HardState, MemoryStorage, Snapshot, StorageError
 from impl.runtime.disk import records
 from impl.runtime.disk.files import File, Folder
+from impl.runtime.errors import NoDescriptor
 from impl.runtime.roster import Roster
 from impl.runtime.tasks import logger
 
@@ -63,6 +63,8 @@ class Log:
         """The durable roster; None in a new folder."""
         self.snapshot_index = 0
         """That of the durable snapshot. After a compaction, `storage` is ahead until a sync."""
+        self.torn_at: int | None = None
+        """Where an unfinished write began, if the file was found with one."""
         self._queue: list[_Change] = []
         self._flushed = False
         self._file: File | None = None
@@ -73,7 +75,7 @@ class Log:
 
     def _read(self) -> None:
         path = self.folder.path / NAME
-        data = self.folder.attempt(f"read {NAME}", path.read_bytes)
+        data = self.folder.read(NAME)
         salt = self._salt = records.read_preamble(data, _KIND, path)
         offset = records.PREAMBLE_SIZE
         while True:
@@ -92,13 +94,16 @@ class Log:
         if self.roster is None or not records.is_torn(data, salt, offset):
             raise records.damaged(path, offset)
         if any(data[offset:]):
-            logger.warning("%s: dropping an unfinished write at byte %d", path, offset)
+            self.torn_at = offset
         self._end = self._reserved = offset
 
     def repair(self) -> None:
         """Cut a torn end off, and make durable what was read."""
         if self.roster is None:
             return
+        if self.torn_at is not None:
+            path = self.folder.path / NAME
+            logger.warning("%s: dropping an unfinished write at byte %d", path, self.torn_at)
         self._file = File(self.folder, NAME, new=False)
         # After a failed sync, the system may show this record, and yet never write it.
         self._file.write(self._last_record, self._end - len(self._last_record))
@@ -126,7 +131,7 @@ class Log:
         if self._file is None or self._is_compacted() or _SetSnapshot in map(type, self._queue):
             self._replace_file()
         else:
-            self._append(self._file)
+            self._append(self._file, self._queue)
         self._flushed = True
 
     def sync(self) -> None:
@@ -155,8 +160,8 @@ class Log:
             self._file.close()
             self._file = None
 
-    def _append(self, file: File) -> None:
-        record = records.record(msgpack.encode(self._queue), self._salt, self._end)
+    def _append(self, file: File, changes: list[_Change]) -> None:
+        record = records.record(msgpack.encode(changes), self._salt, self._end)
         end = self._end + len(record)
         if end > self._reserved and len(record) < _RESERVE // 2:
             record += bytes(_RESERVE)
@@ -172,13 +177,20 @@ class Log:
             state.append(storage.snapshot())
             state.append(storage.entries(storage.first_index(), storage.last_index()))
         changes = [_change(part) for part in state if part is not None] + self._queue
-        self._salt = secrets.randbits(32)
+        try:
+            file = File(self.folder, NAME, new=True)
+        except NoDescriptor:
+            if self._file is None:
+                raise
+            self._append(self._file, changes)  # the next compaction shortens the file
+            return
+        self.close()
+        self._file = file
+        self._salt = self.folder.system.random.getrandbits(32)
         data = records.preamble(_KIND, self._salt)
         data += records.record(msgpack.encode(changes), self._salt, len(data))
-        self.close()
-        self._file = File(self.folder, NAME, new=True)
-        self._file.write(data, 0)
-        self._file.publish()
+        file.write(data, 0)
+        file.publish()
         self._end = self._reserved = len(data)
 
     def _show(self, changes: list[_Change]) -> None:

@@ -7,14 +7,14 @@ A snapshot's label is its file's name. Raft sees only that name as the state of 
 from __future__ import annotations
 
 import re
-import secrets
 from collections.abc import Iterable, Iterator
-from contextlib import closing
+from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
 from impl.runtime.disk import records
-from impl.runtime.disk.files import File, Folder
-from impl.runtime.errors import DamagedFile, DiskError
+from impl.runtime.disk.files import File, Folder, Source
+from impl.runtime.errors import DamagedFile, NoDescriptor
+from impl.runtime.system.present import system
 
 BACKUP = "backup"
 """The label of every backup, so that its file can be renamed."""
@@ -26,7 +26,7 @@ _SYNC_EVERY = 4 << 20
 
 def new_name(index: int) -> str:
     """A name that no other snapshot has."""
-    return f"snapshot-{index}-{secrets.token_hex(8)}"
+    return f"snapshot-{index}-{system().token(8)}"
 
 
 def index_in(name: str) -> int | None:
@@ -37,10 +37,11 @@ def index_in(name: str) -> int | None:
 
 def remove_before(folder: Folder, index: int) -> None:
     """Delete the snapshots before the one that the durable log names."""
-    for name in folder.names():
-        found = index_in(name)
-        if found is not None and found < index:
-            folder.remove(name)
+    with suppress(NoDescriptor):  # they go with the next one
+        for name in folder.names():
+            found = index_in(name)
+            if found is not None and found < index:
+                folder.remove(name)
 
 
 class SnapshotWriter:
@@ -48,7 +49,7 @@ class SnapshotWriter:
 
     def __init__(self, folder: Folder, name: str, label: str = "") -> None:
         self._file = File(folder, name, new=True)
-        self._salt = secrets.randbits(32)
+        self._salt = folder.system.random.getrandbits(32)
         self._head = records.preamble(_KIND, self._salt)
         self._head += records.record((label or name).encode(), self._salt, len(self._head))
         self.size = self._synced = len(self._head)
@@ -77,45 +78,53 @@ class SnapshotWriter:
 class SnapshotReader:
     """The checked parts of a file. Once it is open, the file may be deleted."""
 
-    def __init__(self, path: Path, label: str = "") -> None:
+    def __init__(self, path: Path, label: str = "", folder: Folder | None = None) -> None:
         self._path = path
         self._label = label or path.name
-        try:
-            self.size = path.stat().st_size
-            self._file = path.open("rb")
-        except FileNotFoundError:
-            raise DamagedFile(f"{path} is missing") from None
-        except OSError as error:
-            raise DiskError(f"cannot open {path}: {error.strerror}") from error
+        self._source = Source(path, folder)
+        self._offset = records.PREAMBLE_SIZE
+        self.size = self._source.size
 
     def __iter__(self) -> Iterator[bytes]:
-        try:
-            salt = records.read_preamble(self._file.read(records.PREAMBLE_SIZE), _KIND, self._path)
-            if self._next(salt) != self._label.encode():
-                raise DamagedFile(f"{self._path} was not written as {self._label}")
-            while part := self._next(salt):
-                yield part
-            end = self._file.tell()
-            if any(self._file.read()):
-                raise records.damaged(self._path, end)
-        except OSError as error:
-            raise DiskError(f"cannot read {self._path}: {error.strerror}") from error
+        salt = records.read_preamble(self._source.read(self._offset, 0), _KIND, self._path)
+        if self._next(salt) != self._label.encode():
+            raise DamagedFile(f"{self._path} was not written as {self._label}")
+        while part := self._next(salt):
+            yield part
+        if any(self._source.read(self.size - self._offset, self._offset)):
+            raise records.damaged(self._path, self._offset)
 
     def _next(self, salt: int) -> bytes:
-        offset = self._file.tell()
-        size = records.size_of(self._file.read(records.HEADER_SIZE), salt, offset)
-        self._file.seek(offset)
-        payload = records.payload_of(self._file.read(min(size, self.size)), salt, offset)
+        offset = self._offset
+        size = records.size_of(self._source.read(records.HEADER_SIZE, offset), salt, offset)
+        payload = records.payload_of(self._source.read(size, offset), salt, offset)
         if payload is None:
             raise records.damaged(self._path, offset)
+        self._offset += size
         return payload
 
     def close(self) -> None:
         """Close the file."""
-        self._file.close()
+        self._source.close()
+
+
+def writer_in(folder: Folder, name: str, opened: ExitStack, label: str = "") -> SnapshotWriter:
+    """Begin a file, which `opened` closes."""
+    return opened.enter_context(closing(SnapshotWriter(folder, name, label)))
+
+
+def reader_in(folder: Folder, name: str) -> SnapshotReader:
+    """Open a file of a replica's folder."""
+    return SnapshotReader(folder.path / name, folder=folder)
+
+
+def parts_in(folder: Folder, name: str) -> Iterator[bytes]:
+    """Open a file of a replica's folder, read its parts, and close it."""
+    with closing(reader_in(folder, name)) as reader:
+        yield from reader
 
 
 def parts_of(path: Path, label: str = "") -> Iterator[bytes]:
-    """Open a file, read its parts, and close it."""
+    """The same for a file anywhere."""
     with closing(SnapshotReader(path, label)) as reader:
         yield from reader

@@ -4,12 +4,10 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
-from contextlib import suppress
-from queue import SimpleQueue
-from threading import Thread
 
 from impl.runtime.disk.log import Log
-from impl.runtime.tasks import in_thread
+from impl.runtime.system.present import system
+from impl.runtime.system.threads import last_work
 
 
 class Writer:
@@ -21,25 +19,29 @@ class Writer:
         self._log = log
         self._done = done
         self._fail = fail
-        self._loop = asyncio.get_running_loop()
-        self._goes_on = SimpleQueue[bool]()
-        self._thread = Thread(target=self._run, name="ionian-log", daemon=True)
-        self._thread.start()
+        self._now = system().monotonic
+        self._worker = system().worker("ionian-log")
+        self._began_at: float | None = None
+        self.synced_at = self._now()
+        """The start of a node syncs its log, too."""
 
     def flush(self) -> None:
         """Begin to make the log's queue durable."""
-        self._goes_on.put(True)
+        self._began_at = self._now()
+        self._worker.do(self._log.flush, self._flushed)
 
-    async def close(self) -> None:
-        """Wait for the present write, and end the thread."""
-        self._goes_on.put(False)
-        await in_thread(self._thread.join)
+    def busy_for(self) -> float:
+        """The seconds for which the present write has lasted; 0 if there is none."""
+        return 0 if self._began_at is None else self._now() - self._began_at
 
-    def _run(self) -> None:
-        try:
-            while self._goes_on.get():
-                self._log.flush()
-                self._loop.call_soon_threadsafe(self._done)
-        except Exception as error:
-            with suppress(RuntimeError):  # the program has closed its loop
-                self._loop.call_soon_threadsafe(self._fail, error)
+    def close(self, work: Callable[[], None]) -> asyncio.Future[None]:
+        """After the present write, do one last piece of work, and end the thread."""
+        return last_work(self._worker, work)
+
+    def _flushed(self, error: BaseException | None) -> None:
+        self._began_at = None
+        if error is None:
+            self.synced_at = self._now()
+            self._done()
+        else:
+            self._fail(error)

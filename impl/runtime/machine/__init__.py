@@ -1,8 +1,10 @@
 """The user's object, between the log and its callers.
 
 - `values.py`: the bytes of commands, results and states. `parts.py`: those of a large state.
-- `sessions.py`: applies each command once. `claims.py`: refuses an object that was used before.
+  `declared.py`: the user's own classes in them.
+- `entries.py`: the bytes of the log's entries. `sessions.py`: applies each command once.
+  `clients.py`: also those of clients. `claims.py`: refuses an object that was used before.
 - `outcomes.py`: what counts of a result or an exception. `digests.py`: their running digest.
 - `applier.py`: gives commands, reads and snapshots their turns, and keeps the event loop free.
-- `long_work.py`: a command or query that goes on in a thread.
+- `long_work.py`: a command or query that goes on in a thread, and a snapshot that does.
 """

@@ -11,12 +11,12 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from contextvars import copy_context
 from functools import partial
-from time import monotonic
 from types import GeneratorType
 from typing import Any, TypeAlias
 
 from impl.runtime.machine.long_work import LongWork
 from impl.runtime.machine.sessions import Sessions
+from impl.runtime.system.present import system
 from impl.runtime.tasks import Tasks, in_thread
 
 _SLICE = 0.01
@@ -41,6 +41,9 @@ class Applier:
         self.sessions = sessions
         self.applied_bytes = 0
         self.queued_bytes = 0
+        self.watch: Callable[[int], None] | None = None
+        """If set, it is called after each change of the object, with the index of its entry."""
+        self._now = system().monotonic
         self._tasks = tasks
         self._wake = wake
         self._on_apply = on_apply
@@ -65,10 +68,16 @@ class Applier:
         """Queue short work for the event loop. It may return a generator of further `Steps`."""
         self._queue.append(work)
 
-    def announce(self) -> None:
-        """Show the changed object to the user's `on_apply`."""
+    def announce(self, index: int) -> None:
+        """Show the changed object to the user's `on_apply`, and to the calls that wait for it."""
+        if self.watch is not None:
+            self.watch(index)
         if self._on_apply is not None:
-            self._on_apply(self.sessions.machine)
+            try:
+                self._on_apply(self.sessions.machine)
+            except Exception as error:
+                error.add_note(f"on_apply raised this at index {index}")
+                raise
 
     def lend(self, work: Callable[[], None], *, vital: bool) -> asyncio.Task[None]:
         """Queue long work for a thread. If vital work fails, the object is never used again."""
@@ -108,13 +117,13 @@ class Applier:
         self._context.run(self._run_slice, self._steps)
 
     def _run_slice(self, steps: Steps) -> None:
-        end = monotonic() + _SLICE
+        end = self._now() + _SLICE
         for work in steps:
             if work is not None:
                 turn = asyncio.get_running_loop().create_future()
                 self._hand_over(turn, self._spawn(turn, work.run, vital=True), vital=True)
                 return
-            if monotonic() > end:
+            if self._now() > end:
                 self._wake()
                 return
         self._steps = None
@@ -125,7 +134,8 @@ class Applier:
             if isinstance(item, bytes):
                 steps = self.sessions.apply_entry(item)
                 before = self.sessions.applied_commands
-                yield from steps if self._on_apply is None else self._announcing(steps)
+                is_watched = self._on_apply is not None or self.watch is not None
+                yield from self._announcing(steps) if is_watched else steps
                 commands = self.sessions.applied_commands - before
                 self.queued_bytes -= len(item)
                 self.applied_bytes += len(item) + _COMMAND_COST * commands
@@ -138,5 +148,5 @@ class Applier:
     def _announcing(self, steps: Steps) -> Steps:
         for work in steps:
             if work is None:
-                self.announce()
+                self.announce(self.applied_index + 1)
             yield work

@@ -4,9 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from concurrent.futures import Future
+from dataclasses import dataclass
 from typing import Generic, TypeVar
 
 T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Copy:
+    """Return this from `snapshot` with a state that no later command changes.
+
+    The object then goes on with commands and reads while the state is encoded and written.
+    """
+
+    state: object
+
+
+def state_of(snapshot: object) -> object:
+    """The state in what `snapshot` has returned."""
+    return snapshot.state if type(snapshot) is Copy else snapshot
 
 
 class LongWork(Generic[T]):

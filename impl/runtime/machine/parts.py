@@ -8,6 +8,7 @@ The first byte of a part says what the rest is:
     V   a whole value                   (   an empty value of the type that now begins
     I   some of its items               )   nothing: the value ends
     +   the first bytes of the next part's rest
+    R   the name of a dataclass; the dict of its fields follows
 
 Between `(` and `)`, a value is one item. The items of a dict are its keys and values in turn.
 """
@@ -15,105 +16,156 @@ Between `(` and `)`, a value is one item. The items of a dict are its keys and v
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from enum import Enum, auto
 from itertools import chain, islice
 from operator import length_hint
-from typing import Any
+from typing import Any, NamedTuple
 
-from impl.runtime.machine import values
+from impl.runtime.machine.values import MAX_STATE_DEPTH, PLAIN, SCALARS, Codec, encode_unchecked
 
 PART_BYTES = 1 << 20
 _CONTAINERS = frozenset({list, tuple, dict, set, frozenset})
+_KNOWN = SCALARS | _CONTAINERS
+_NATIVE = SCALARS | {list, dict}
+_ITEM_BYTES = 16
 _AT_ONCE = 4096
 
 
-def split(value: object) -> Iterator[bytes]:
-    """The parts of a value. Raises TypeError or ValueError as `values.encode` does."""
-    for kind, piece in _pieces(value, values.MAX_DEPTH):
-        data = memoryview(values.encode(piece))
+class _Size(Enum):
+    LARGE = auto()
+    SMALL = auto()
+    NATIVE = auto()
+    """Small, and only of types that MessagePack has. It can be encoded without a walk in Python."""
+
+
+class _Piece(NamedTuple):
+    kind: bytes
+    data: bytes
+
+
+def split(value: object, codec: Codec = PLAIN) -> Iterator[bytes]:
+    """The parts of a value. Raises TypeError or ValueError as `Codec.encode` does."""
+    for piece in _pieces(value, MAX_STATE_DEPTH, codec):
+        data = memoryview(piece.data)
         while len(data) > PART_BYTES:
             yield b"+" + data[:PART_BYTES]
             data = data[PART_BYTES:]
-        yield kind + data
+        yield piece.kind + data
 
 
-def _pieces(value: Any, room: int) -> Iterator[tuple[bytes, object]]:
-    if room == 0 or is_small([value], PART_BYTES):
-        yield b"V", value
+def _pieces(value: Any, room: int, codec: Codec) -> Iterator[_Piece]:
+    kind = type(value)
+    if room == 0 or _size([value], PART_BYTES, room, codec) is not _Size.LARGE:
+        yield _Piece(b"V", codec.encode(value, room))
         return
-    yield b"(", type(value)()
+    if kind in codec.declared.records:
+        yield _Piece(b"R", codec.encode(kind.__name__))
+        yield from _pieces(codec.declared.forms[kind].plain(value), room, codec)
+        return
+    yield _Piece(b"(", codec.encode(kind()))
     if isinstance(value, str | bytes):
         step = PART_BYTES // 2
         for start in range(0, len(value), step):
-            yield b"V", value[start : start + step]
+            yield _Piece(b"V", codec.encode(value[start : start + step]))
     else:
-        rest = _items(value)
+        rest = chain.from_iterable(value.items()) if kind is dict else iter(value)
         while items := list(islice(rest, _AT_ONCE)):
-            yield from _runs(items, room - 1)
-    yield b")", None
+            yield from _runs(items, room - 1, codec)
+    yield _Piece(b")", codec.encode(None))
 
 
-def _runs(items: list[object], room: int) -> Iterator[tuple[bytes, object]]:
+def _runs(items: list[object], room: int, codec: Codec) -> Iterator[_Piece]:
     if len(items) == 1:
-        yield from _pieces(items[0], room)
-    elif is_small(items, PART_BYTES):
-        yield b"I", items
-    else:
-        yield from _runs(items[: len(items) // 2], room)
-        yield from _runs(items[len(items) // 2 :], room)
+        yield from _pieces(items[0], room, codec)
+        return
+    size = _size(items, PART_BYTES, room, codec)
+    if size is _Size.LARGE:
+        yield from _runs(items[: len(items) // 2], room, codec)
+        yield from _runs(items[len(items) // 2 :], room, codec)
+        return
+    try:
+        data = encode_unchecked(items) if size is _Size.NATIVE else codec.encode(items, room + 1)
+    except OverflowError:
+        data = codec.encode(items, room + 1)
+    yield _Piece(b"I", data)
 
 
-def _items(container: Any) -> Iterator[object]:
-    return chain.from_iterable(container.items()) if type(container) is dict else iter(container)
-
-
-def is_small_value(value: Any, limit: int) -> bool:
-    """The same as `is_small` for one value, and faster."""
-    if type(value) not in _CONTAINERS:
-        return type(value) not in (str, bytes) or len(value) <= limit
-    limit -= 16 * len(value)
+def is_small(value: Any, limit: int, codec: Codec) -> bool:
+    """Whether a value has at most about this many bytes. The limit also bounds the work."""
+    kind = type(value)
+    if kind in SCALARS:
+        return length_hint(value) <= limit
+    if kind not in _CONTAINERS:
+        return _size([value], limit, MAX_STATE_DEPTH, codec) is not _Size.LARGE
+    limit -= _ITEM_BYTES * len(value)  # one level by hand: most results have no second one
     if limit < 0:
         return False
-    return is_small([*value, *value.values()] if type(value) is dict else [*value], limit)
+    level = [*value, *value.values()] if kind is dict else [*value]
+    return _size(level, limit, MAX_STATE_DEPTH, codec) is not _Size.LARGE
 
 
-def is_small(level: list[Any], limit: int) -> bool:
-    """Whether some values have at most about this many bytes. The limit also bounds the work."""
-    for _ in range(values.MAX_DEPTH):
-        if values.SCALARS.issuperset(map(type, level)):
-            return sum(map(length_hint, level)) <= limit
-        containers = [item for item in level if type(item) in _CONTAINERS]
-        limit -= sum([len(item) for item in level if type(item) in (str, bytes)])
-        limit -= 16 * sum(map(len, containers))
-        if limit < 0 or not containers:
-            break
-        level = list(chain.from_iterable(map(_items, containers)))
-    return limit >= 0
+def _size(level: list[Any], limit: int, room: int, codec: Codec) -> _Size:
+    """Look at some values level by level. That needs no Python call for each of them."""
+    found = _Size.NATIVE
+    for _ in range(room + 1):
+        kinds = set(map(type, level))
+        if not kinds <= _NATIVE:
+            found = _Size.SMALL
+        if not kinds <= _KNOWN:
+            level = list(_known(level, codec))
+            kinds = set(map(type, level))
+        limit -= sum(map(length_hint, level))
+        if kinds <= SCALARS:
+            return found if limit >= 0 else _Size.LARGE
+        dicts = [item for item in level if type(item) is dict] if dict in kinds else []
+        containers = dicts
+        if not kinds - {dict} <= SCALARS:
+            containers = [item for item in level if type(item) in _CONTAINERS]
+        limit -= (_ITEM_BYTES - 1) * sum(map(len, containers))
+        if limit < 0:
+            return _Size.LARGE
+        level = [*chain.from_iterable(containers), *chain.from_iterable(map(dict.values, dicts))]
+    return _Size.SMALL  # too deep; the codec refuses it
 
 
-def join(parts: Iterable[bytes]) -> Any:
+def _known(level: list[Any], codec: Codec) -> Iterator[object]:
+    """A dataclass counts as the dict of its fields. Other values are small, or are refused."""
+    declared = codec.declared
+    for item in level:
+        if type(item) in _KNOWN:
+            yield item
+        elif type(item) in declared.records:
+            yield declared.forms[type(item)].plain(item)
+
+
+def join(parts: Iterable[bytes], codec: Codec = PLAIN) -> Any:
     """The value with these parts."""
-    (value,) = chain.from_iterable(_read_runs(_decoded(parts)))
+    (value,) = chain.from_iterable(_read_runs(_whole(parts), codec))
     return value
 
 
-def _decoded(parts: Iterable[bytes]) -> Iterator[tuple[bytes, Any]]:
+def _whole(parts: Iterable[bytes]) -> Iterator[_Piece]:
     data = []
     for part in parts:
         data.append(part[1:])
         if part[:1] != b"+":
-            yield part[:1], values.decode(b"".join(data))
+            yield _Piece(part[:1], b"".join(data))
             data = []
 
 
-def _read_runs(pieces: Iterator[tuple[bytes, Any]]) -> Iterator[list[object]]:
+def _read_runs(pieces: Iterator[_Piece], codec: Codec) -> Iterator[list[object]]:
     """The items up to the end of the present value. Other threads can run between two runs."""
-    for kind, piece in pieces:
-        if kind == b")":
+    for piece in pieces:
+        value = codec.decode(piece.data)
+        if piece.kind == b")":
             return
-        if kind == b"(":
-            yield [_filled(piece, chain.from_iterable(_read_runs(pieces)))]
+        if piece.kind == b"(":
+            yield [_filled(value, chain.from_iterable(_read_runs(pieces, codec)))]
+        elif piece.kind == b"R":
+            (fields,) = next(_read_runs(pieces, codec))
+            yield [codec.declared.make(value, fields)]
         else:
-            yield piece if kind == b"I" else [piece]
+            yield value if piece.kind == b"I" else [value]
 
 
 def _filled(empty: Any, items: Iterator[Any]) -> object:

@@ -5,31 +5,30 @@ next batch of a replica's latest life is applied. So there is one session for ea
 has to expire. A session keeps the results that its node may still wait for: that node may skip
 the entries, and get a snapshot instead.
 
-An entry or a snapshot of version 1 of `apply` has the form that earlier releases read. One of a
-later version has a form that they cannot read, so they stop before it, too.
+A snapshot has the form that the first release reads until an entry with a version was applied.
 """
 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
 from copy import deepcopy
 from dataclasses import dataclass
 from typing import Any, Protocol
 
-from msgspec import Struct, msgpack
-
 from impl.runtime.errors import MEND_IT, CommandFailed, Diverged, Outdated, ReplicaError, ResultLost
-from impl.runtime.machine import outcomes, parts, values
+from impl.runtime.machine import clients, entries, outcomes, parts, values
+from impl.runtime.machine.clients import Clients, Ticket
+from impl.runtime.machine.declared import Unreadable
 from impl.runtime.machine.digests import Digests, Mark
-from impl.runtime.machine.long_work import LongWork
+from impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch
+from impl.runtime.machine.long_work import Copy, LongWork, state_of
 
 MAX_KEPT_RESULT = 4096
 """Bytes. A larger result does not travel in snapshots."""
 _WHOLE_NUMBERS = frozenset({type(None), bool, int})
-_VERSIONED = b"\xc1"
-"""No MessagePack begins with this byte. The version follows it in 8 bytes, and then the batch."""
+_SKIPPED = "the command was not applied, since the option skip names its entry"
 _MARK = 0
 """No node has this id. A snapshot has its digest there, where earlier releases overlook it."""
 
@@ -38,41 +37,18 @@ class StateMachine(Protocol):
     """An object that can be replicated. No two of its methods ever run at the same time.
 
     It may have an attribute `apply_version`: the highest version of commands that it can run.
+    `replicated_types` names the classes in its commands and snapshots that are not plain values.
+    A method `query` answers the questions of clients.
     """
 
     def apply(self, command: Any, /) -> Any:
         """Execute a command, and return its result. Use no clock, chance, file or network."""
 
     def snapshot(self) -> Any:
-        """The whole state; it need not be a copy. This runs in another thread."""
+        """The whole state, or a `Copy` of it. This runs in another thread."""
 
     def restore(self, state: Any, /) -> object:
         """Replace the whole state by a snapshot. This runs in another thread."""
-
-
-class Batch(Struct, array_like=True):
-    """An entry of the log."""
-
-    node: int
-    life: int
-    number: int
-    oldest: int
-    """The number of the first batch for which the node still waits."""
-    commands: list[bytes]
-
-
-_decode_batch = msgpack.Decoder(Batch).decode
-
-
-def encode_batch(batch: Batch, version: int) -> bytes:
-    """The entry for a batch whose commands need this version of `apply`."""
-    data = msgpack.encode(batch)
-    return data if version == 1 else _VERSIONED + version.to_bytes(8) + data
-
-
-def decode_batch(entry: bytes) -> Batch:
-    """The batch in an entry."""
-    return _decode_batch(entry[9:] if entry[:1] == _VERSIONED else entry)
 
 
 def version_of(machine: object) -> int:
@@ -108,14 +84,48 @@ class _Session:
     kept: dict[int, list[object]]
     """Results by batch. Bytes are encoded, a text is an exception, and all else is itself.
 
-    Empty bytes stand for a result that was not kept.
+    Empty bytes stand for a result that was not kept, and a list for a client's unknown session.
     """
+
+
+@dataclass(slots=True)
+class _Done:
+    """What the commands of one batch did."""
+
+    results: list[object]
+    """For the callers."""
+    kept: list[object]
+    """For the session."""
+    forms: list[object]
+    """For the digest."""
+
+    def add(self, result: object, kept: object, form: object) -> None:
+        self.results.append(result)
+        self.kept.append(kept)
+        self.forms.append(form)
+
+
+class _Skipped(Exception):
+    pass
+
+
+@dataclass(frozen=True)
+class Parts:
+    """A snapshot, which is encoded while it is read."""
+
+    parts: Iterator[bytes]
+    is_copy: bool
+    """If not, nothing else may use the object until the last part."""
+
+    def __iter__(self) -> Iterator[bytes]:
+        return self.parts
 
 
 class Sessions:
     """The user's object, and the sessions. `answer` gets the results of this life's batches.
 
     `verdict` is a digest of the majority, from which this node has differed before.
+    `skip` names the entries whose commands are not applied.
     """
 
     def __init__(
@@ -125,29 +135,35 @@ class Sessions:
         life: int,
         answer: Callable[[int, list[object]], None],
         verdict: Mark | None = None,
+        skip: Collection[str] = (),
     ) -> None:
         self.machine = machine
+        self.codec = values.codec_of(machine)
         self.digests = Digests(0, 0, [0])
         """Its last index is that of the last applied entry."""
         self.failures: deque[Raised] = deque(maxlen=1024)
         """The latest exceptions."""
         self.applied_commands = 0
-        self.version_in_use = 1
+        self.version_in_use = UNVERSIONED
         """The highest version of all applied commands."""
-        self._version = version_of(machine)
+        self.version = version_of(machine)
         self._verdict = verdict
         self._node = node
         self._life = life
         self._answer = answer
+        self._skip = skip
+        self._entry = b""
         self._sessions: dict[int, _Session] = {}
+        self._clients = Clients()
 
     def apply_entry(self, entry: bytes) -> Iterator[LongWork[object] | None]:
         """Apply the next entry of the log. Raises Outdated before it, or Diverged after it."""
         if not entry:
             self._record(0)
             return iter(())
-        if entry[:1] == _VERSIONED:
-            self._use(int.from_bytes(entry[1:9]), f"index {self.digests.last.index + 1}")
+        self._entry = entry
+        if version := entries.version_in(entry):
+            self._use(version, f"index {self.digests.last.index + 1}")
         return self.apply(decode_batch(entry))
 
     def apply(self, batch: Batch) -> Iterator[LongWork[object] | None]:
@@ -161,40 +177,77 @@ class Sessions:
             return
         index = self.digests.last.index + 1
         is_own = (batch.node, batch.life) == (self._node, self._life)
-        results: list[object] = []
-        forms: list[object] = []
-        kept = session.kept[batch.number] = []
+        is_skipped = bool(self._skip) and entries.name(index, self._entry) in self._skip
+        decode = self.codec.decode
+        done = _Done([], [], [])
+        results, kept, forms = done.results, done.kept, done.forms
+        session.kept[batch.number] = kept
         for command in batch.commands:
+            ticket = None
+            if command[0] == clients.MARK:
+                ticket = clients.decode(command)
+                if not self._is_new(ticket, done):
+                    continue
+                command = ticket.command
             try:
-                result = self.machine.apply(values.decode(command))
+                if is_skipped:
+                    raise _Skipped
+                result = self.machine.apply(decode(command))
                 if type(result) is LongWork:
                     yield result
                     result = result.result()
-            except MemoryError:
-                raise  # other nodes may have more memory, so this one must not go on
-            except Exception as error:
-                text = f"apply raised {_described(error)}"
-                kept.append(text)
-                forms.append(outcomes.of_error(error))
-                self.failures.append(Raised(index, text))
-                result = Failure(CommandFailed(text))
-                result.error.__cause__ = error
+            except BaseException as error:
+                self._note_failure(error, index, done)
             else:
                 if type(result) in _WHOLE_NUMBERS:  # the usual case, for which each call counts
+                    results.append(result)
                     kept.append(result)
                     forms.append(result)
                 else:
-                    data = _kept(result)
-                    kept.append(data)
-                    forms.append(outcomes.of_result(result))
-                    if is_own and type(result) not in values.SCALARS:
-                        result = values.decode(data) if data else copied(result)
-            results.append(result)
+                    self._note_result(result, is_own, done)
+            if ticket is not None:
+                self._clients.keep(ticket, kept[-1])
             yield None
         self.applied_commands += len(results)
         self._record(outcomes.checksum(index, forms))
         if is_own:
             self._answer(batch.number, results)
+
+    def _is_new(self, ticket: Ticket, done: _Done) -> bool:
+        """Whether a client's command must be applied. If not, this notes its answer."""
+        known = self._clients.answer(ticket)
+        if known is not None:
+            done.add(self._result(known.kept), known.kept, ["client"])
+        return known is None
+
+    def _note_result(self, result: object, is_own: bool, done: _Done) -> None:
+        data = _kept(result, self.codec)
+        form = outcomes.of_result(result)
+        if is_own and type(result) not in values.SCALARS:
+            result = self.codec.decode(data) if data else copied(result)
+        done.add(result, data, form)
+
+    def _note_failure(self, error: BaseException, index: int, done: _Done) -> None:
+        """An exception is a command's outcome, unless other nodes may well not have raised it."""
+        if isinstance(error, Unreadable):
+            raise self._outdated(f"index {index}", error) from None
+        if isinstance(error, GeneratorExit | KeyboardInterrupt):
+            raise error
+        if isinstance(error, MemoryError) or not isinstance(error, Exception):
+            skip = f'skip=["{entries.name(index, self._entry)}"]'
+            way_past = f"if it stops a majority, start every node with {skip}"
+            error.add_note(f"apply raised this at index {index}; {way_past}")
+            raise error
+        is_skipped = type(error) is _Skipped
+        text = _SKIPPED if is_skipped else f"apply raised {_described(error)}"
+        self.failures.append(Raised(index, text))
+        failure = Failure(CommandFailed(text))
+        failure.error.__cause__ = None if is_skipped else error
+        done.add(failure, text, outcomes.of_error(error))
+
+    def _outdated(self, place: str, error: Unreadable) -> Outdated:
+        fix = f"declare it in {type(self.machine).__name__}.replicated_types as the writer did"
+        return Outdated(f"{place} holds {error}; {fix}")
 
     def _record(self, checksum: int) -> None:
         self.digests.add(checksum)
@@ -207,9 +260,9 @@ class Sessions:
             raise Diverged(f"node {self._node} {again}; {MEND_IT}")
 
     def _use(self, version: int, place: str) -> None:
-        if version > self._version:
+        if version > self.version:
             needs = f"{place} needs version {version} of apply"
-            has = f"{type(self.machine).__name__}.apply_version is {self._version}"
+            has = f"{type(self.machine).__name__}.apply_version is {self.version}"
             raise Outdated(f"{needs}, but {has}; start node {self._node} with the newer code")
         self.version_in_use = max(self.version_in_use, version)
 
@@ -224,29 +277,44 @@ class Sessions:
             del session.kept[first]
         return session
 
-    def snapshot(self) -> Iterator[bytes]:
+    def snapshot(self) -> Parts:
         """The parts of a snapshot."""
-        sessions = {node: [s.life, s.next, s.kept] for node, s in self._sessions.items()}
+        sessions = {node: [s.life, s.next, dict(s.kept)] for node, s in self._sessions.items()}
         mark = self.digests.last
-        return self._parts(sessions | {_MARK: [mark.origin, mark.index, mark.digest]})
+        sessions[_MARK] = [mark.origin, mark.index, mark.digest]
+        return self._parts(sessions, self._clients)
 
-    def backup(self) -> Iterator[bytes]:
+    def backup(self) -> Parts:
         """The parts of a snapshot for a new cluster, which has no sessions and no digest."""
-        return self._parts({})
+        return self._parts({}, Clients())
 
-    def _parts(self, sessions: object) -> Iterator[bytes]:
-        version = [] if self.version_in_use == 1 else [self.version_in_use]
-        return parts.split([sessions, self.machine.snapshot(), *version])
+    def _parts(self, sessions: object, of_clients: Clients) -> Parts:
+        snapshot = self.machine.snapshot()
+        whole = [sessions, state_of(snapshot)]
+        if self.version_in_use != UNVERSIONED:
+            whole += [self.version_in_use, of_clients.snapshot()]
+        return Parts(parts.split(whole, self.codec), type(snapshot) is Copy)
 
     def restore(self, snapshot: Iterable[bytes], index: int = 0) -> None:
         """Take the state and the sessions from the parts of the snapshot at an index."""
-        sessions, state, *version = parts.join(snapshot)
-        self._use(max(version, default=1), f"the snapshot at index {index}")
+        place = f"the snapshot at index {index}"
+        try:
+            sessions, state, *rest = parts.join(snapshot, self.codec)
+        except Unreadable as error:
+            raise self._outdated(place, error) from None
+        self._clients = Clients()
+        if rest:
+            self._use(rest[0], place)
+            self._clients.restore(rest[1])
         mark = Mark(*sessions.pop(_MARK, (index, index, 0)))
         if mark.index != index:  # an earlier release has carried it over from an older snapshot
             mark = Mark(index, index, 0)
         self._sessions = {node: _Session(*fields) for node, fields in sessions.items()}
-        self.machine.restore(state)
+        try:
+            self.machine.restore(state)
+        except Exception as error:
+            error.add_note(f"restore raised this for {place}")
+            raise
         self.digests = Digests(mark.origin, index, [mark.digest])
 
     def answer_restored(self) -> None:
@@ -254,7 +322,17 @@ class Sessions:
         session = self._sessions.get(self._node)
         if session is not None and session.life == self._life:
             for number, kept in session.kept.items():
-                self._answer(number, [_result(item) for item in kept])
+                self._answer(number, [self._result(item) for item in kept])
+
+    def _result(self, kept: object) -> object:
+        if isinstance(kept, str):
+            return Failure(CommandFailed(kept))
+        if isinstance(kept, list):
+            return Failure(clients.Expired("the cluster has forgotten the client's session"))
+        if kept == b"":
+            why = "this node caught up by a snapshot, which holds only small and plain results"
+            return Failure(ResultLost(f"the command was applied, but {why}"))
+        return self.codec.decode(kept) if isinstance(kept, bytes) else kept
 
 
 def copied(result: object) -> object:
@@ -274,17 +352,8 @@ def _described(error: Exception) -> str:
         return type(error).__name__
 
 
-def _kept(result: object) -> bytes:
+def _kept(result: object, codec: values.Codec) -> bytes:
     try:
-        return values.encode(result) if parts.is_small_value(result, MAX_KEPT_RESULT) else b""
-    except (TypeError, ValueError):
+        return codec.encode(result) if parts.is_small(result, MAX_KEPT_RESULT, codec) else b""
+    except (TypeError, ValueError, AttributeError):
         return b""
-
-
-def _result(kept: object) -> object:
-    if isinstance(kept, str):
-        return Failure(CommandFailed(kept))
-    if kept == b"":
-        why = "this node caught up by a snapshot, which holds only small and plain results"
-        return Failure(ResultLost(f"the command was applied, but {why}"))
-    return values.decode(kept) if isinstance(kept, bytes) else kept

@@ -1,22 +1,34 @@
 """Values as MessagePack. A value comes back with the same types, or it is refused.
 
 MessagePack alone would turn a set into a list. A node would then differ from the others, but only
-after it has restored a snapshot. So tuples, sets and large integers are extensions 1 to 4.
+after it has restored a snapshot. So tuples, sets and large integers are extensions 1 to 4, and
+the values of declared classes are extension 5.
 """
 
 from __future__ import annotations
 
+from collections.abc import Callable, Hashable, Iterable
+from functools import lru_cache
 from typing import Any
 
 from msgspec import msgpack
 
+from impl.runtime.machine.declared import Declared
+
 MAX_DEPTH = 64
-"""Far below Python's limit of recursion, so that every node can decode what one has encoded."""
+"""For commands. Far below Python's limit, so that every node can decode what one has encoded."""
+MAX_STATE_DEPTH = 2 * MAX_DEPTH
+"""For snapshots, since an object stores its commands within containers of its own."""
 SCALARS = frozenset({type(None), bool, int, float, str, bytes})
 _SCALARS_BUT_INT = SCALARS - {int}
 _CODES: dict[type, int] = {tuple: 1, set: 2, frozenset: 3}
 _TYPES = {code: kind for kind, code in _CODES.items()}
 _LARGE_INT = 4
+_DECLARED = 5
+
+
+class UndeclaredType(TypeError):
+    """A value is neither plain nor of a declared class."""
 
 
 class _Extension:
@@ -28,45 +40,86 @@ class _Extension:
         self.value = msgpack.Ext(code, data)
 
 
-def encode(value: object) -> bytes:
-    """The bytes of a value. Raises TypeError or ValueError if they would not bring it back."""
+encode_unchecked = msgpack.Encoder(enc_hook=lambda extension: extension.value).encode
+"""Only for lists, dicts and scalars. Raises OverflowError at a large integer."""
+
+
+class Codec:
+    """Encodes plain values, and those of the declared types. Raises TypeError for a wrong type."""
+
+    def __init__(self, types: Iterable[object] = ()) -> None:
+        self.declared = Declared(types)
+        self.decode: Callable[[bytes | memoryview], Any]
+        self.decode = msgpack.Decoder(ext_hook=self._extended).decode
+
+    def encode(self, value: object, depth: int = MAX_DEPTH) -> bytes:
+        """The bytes of a value. Raises TypeError or ValueError if they would not bring it back."""
+        try:
+            if type(value) in SCALARS:
+                return encode_unchecked(value)
+            return encode_unchecked(self._prepared(value, SCALARS, depth))
+        except OverflowError:  # rare, so only now look at each integer
+            return encode_unchecked(self._prepared(value, _SCALARS_BUT_INT, depth))
+
+    def _prepared(self, value: Any, plain: frozenset[type], room: int) -> object:
+        """The value, with extensions in place of what MessagePack lacks."""
+        kind = type(value)
+        if kind in plain:
+            return value
+        if kind is int:
+            if value.bit_length() < 64:
+                return value
+            return _Extension(_LARGE_INT, value.to_bytes(value.bit_length() // 8 + 1, signed=True))
+        if room <= 0:
+            limits = f"{MAX_DEPTH} deep in a command, or {MAX_STATE_DEPTH} in a snapshot"
+            raise ValueError(f"a value contains itself, or is nested more than {limits}")
+        room -= 1
+        prepared = self._prepared
+        if kind is dict:
+            if plain.issuperset(map(type, value)) and plain.issuperset(map(type, value.values())):
+                return value
+            return {prepared(k, plain, room): prepared(v, plain, room) for k, v in value.items()}
+        if kind is not list and kind not in _CODES:
+            form = prepared(self._form(value), plain, room + 1)
+            return _Extension(_DECLARED, encode_unchecked([kind.__name__, form]))
+        if not plain.issuperset(map(type, value)):
+            value = [prepared(item, plain, room) for item in value]
+        return value if kind is list else _Extension(_CODES[kind], encode_unchecked(value))
+
+    def _form(self, value: object) -> object:
+        form = self.declared.forms.get(type(value))
+        if form is None:
+            refusal = f"cannot replicate a value of type {type(value).__name__}"
+            allowed = "None, bool, int, float, str, bytes, list, tuple, dict, set or frozenset"
+            raise UndeclaredType(f"{refusal}; declare the type, or convert it to {allowed}")
+        return form.plain(value)
+
+    def _extended(self, code: int, data: memoryview) -> object:
+        if code == _LARGE_INT:
+            return int.from_bytes(data, signed=True)
+        if code == _DECLARED:
+            return self.declared.make(*self.decode(data))
+        return _TYPES[code](self.decode(data))
+
+
+PLAIN = Codec()
+encode = PLAIN.encode
+decode = PLAIN.decode
+
+
+@lru_cache(maxsize=256)
+def codec_for(*types: Hashable) -> Codec:
+    """A shared one. Reading the annotations of classes takes time."""
+    return Codec(types)
+
+
+def codec_of(machine: object) -> Codec:
+    """That for the `replicated_types` of an object. Raises TypeError."""
+    types = getattr(machine, "replicated_types", ())
+    place = f"{type(machine).__name__}.replicated_types"
+    if not isinstance(types, tuple | list | set | frozenset):
+        raise TypeError(f"{place} must be a list of classes; got {types!r}")
     try:
-        return _encode(value if type(value) in SCALARS else _prepared(value, SCALARS, MAX_DEPTH))
-    except OverflowError:  # rare, so only now look at each integer
-        return _encode(_prepared(value, _SCALARS_BUT_INT, MAX_DEPTH))
-
-
-def _prepared(value: Any, plain: frozenset[type], room: int) -> object:
-    """The value, with extensions in place of what MessagePack lacks."""
-    kind = type(value)
-    if kind in plain:
-        return value
-    if kind is int:
-        if value.bit_length() < 64:
-            return value
-        return _Extension(_LARGE_INT, value.to_bytes(value.bit_length() // 8 + 1, signed=True))
-    if room == 0:
-        raise ValueError(f"a value contains itself, or is nested more than {MAX_DEPTH} deep")
-    room -= 1
-    if kind is dict:
-        if plain.issuperset(map(type, value)) and plain.issuperset(map(type, value.values())):
-            return value
-        return {_prepared(k, plain, room): _prepared(v, plain, room) for k, v in value.items()}
-    if kind is not list and kind not in _CODES:
-        allowed = "None, bool, int, float, str, bytes, list, tuple, dict, set or frozenset"
-        raise TypeError(
-            f"cannot replicate a value of type {kind.__name__}; convert it to {allowed}"
-        )
-    if not plain.issuperset(map(type, value)):
-        value = [_prepared(item, plain, room) for item in value]
-    return value if kind is list else _Extension(_CODES[kind], _encode(value))
-
-
-def _extended(code: int, data: memoryview) -> object:
-    if code == _LARGE_INT:
-        return int.from_bytes(data, signed=True)
-    return _TYPES[code](decode(data))
-
-
-_encode = msgpack.Encoder(enc_hook=lambda extension: extension.value).encode
-decode = msgpack.Decoder(ext_hook=_extended).decode
+        return codec_for(*types) if types else PLAIN
+    except TypeError as error:
+        raise TypeError(f"{place}: {error}") from None

@@ -26,6 +26,8 @@ class Admission:
         met: Callable[[Roster], None],
     ) -> None:
         self.roster = roster
+        self.met: dict[int, Roster] = {}
+        """The latest roster of each peer."""
         self._node = node
         self._place = place
         self._changed = changed
@@ -51,7 +53,10 @@ class Admission:
         if objection := self.roster.objection(greeting.roster):
             raise BadPeer(objection)
         self.update(self.roster.merged(greeting.roster))
-        self._met(greeting.roster)
+        theirs = greeting.roster
+        if theirs.life >= self.met.get(theirs.node, theirs).life:
+            self.met[theirs.node] = theirs
+        self._met(theirs)
 
     def admit_answer(self, peer: int, greeting: Greeting) -> None:
         """The same for a peer that this node has dialed. Only such peers can make it stop.

@@ -6,17 +6,17 @@ Before each frame stand its length (4 bytes) and its CRC-32 (4 bytes).
 from __future__ import annotations
 
 import asyncio
-import socket
 import struct
+from collections import deque
 from collections.abc import Callable
-from contextlib import suppress
 from typing import TypeVar, cast
 from zlib import crc32
 
 from msgspec import DecodeError
 
 from impl.runtime.network import frames
-from impl.runtime.network.frames import Frame
+from impl.runtime.network.frames import Frame, Ping, Pong
+from impl.runtime.system.present import system
 
 F = TypeVar("F", bound=Frame)
 
@@ -24,12 +24,15 @@ VERSION = 1
 MAX_GREETING = 256 << 10
 MAX_FRAME = 8 << 20
 MAX_QUEUE = 32 << 20
-"""Unsent bytes for one peer. Further frames are dropped."""
+"""Unsent bytes for one peer. Beyond that, all frames are dropped until the queue is empty.
+
+Entries that follow a dropped frame would only be refused, after they have taken up the link.
+"""
 _MAGIC = b"IONIAN"
 _PREAMBLE = _MAGIC + VERSION.to_bytes(2, "little")
 _HEADER = struct.Struct("<II")
-_TCP_OPTIONS = {"TCP_KEEPIDLE": 5, "TCP_KEEPINTVL": 2, "TCP_KEEPCNT": 3, "TCP_USER_TIMEOUT": 10_000}
-"""They end a connection within about 10 s if its other end has vanished."""
+_PONG_PAUSE = 0.05
+"""Seconds between two answers to a frame that is still arriving."""
 
 
 class BadPeer(ConnectionError):
@@ -42,9 +45,24 @@ class Connection(asyncio.BufferedProtocol):
     _transport: asyncio.Transport
 
     def __init__(self) -> None:
-        self.limit = MAX_GREETING
-        """The largest frame that is accepted now."""
         self.remote = ""
+        self.queued = 0
+        """The bytes that wait here for room in the transport."""
+        self.is_full = False
+        self.silence = 0
+        """The pings since the last byte has arrived."""
+        self.heard_at: float | None = None
+        """When that was."""
+        self.trouble = ""
+        """That of the other end, from its last Pong."""
+        self._limit = MAX_GREETING
+        self._own_trouble: Callable[[], str] | None = None
+        self._now = system().monotonic
+        self._next_pong_at = 0.0
+        self._is_amid_frame = False
+        self._queue: deque[bytes] = deque()
+        """Not left to the transport: in some Pythons, each write adds up all that waits there."""
+        self._is_paused = False
         self._chunk = memoryview(bytearray(1 << 16))
         self._buffer = bytearray()
         self._has_preamble = False
@@ -52,21 +70,47 @@ class Connection(asyncio.BufferedProtocol):
         self._error: Exception | None = None
         self._handle: Callable[[Frame], None] | None = None
 
+    def trust(self, own_trouble: Callable[[], str] | None = None) -> None:
+        """The greeting was accepted: allow large frames. With `own_trouble`, answer pings."""
+        self._limit = MAX_FRAME
+        self._own_trouble = own_trouble
+
     def send(self, frame: Frame) -> None:
         """Send a frame, unless the connection is closed or its queue is full."""
-        transport = self._transport
-        if self._error is not None or transport.is_closing():
+        if self._error is not None or self._transport.is_closing():
             return
-        if transport.get_write_buffer_size() < MAX_QUEUE:
-            data = frames.encode(frame)
-            transport.write(_HEADER.pack(len(data), crc32(data)) + data)
-        elif type(frame) is frames.Greeting:  # nobody would repeat it, but a new connection does
-            self.close()
+        if self.is_full:
+            if type(frame) is frames.Greeting:  # nobody would repeat it, but a new connection does
+                self.close()
+            return
+        data = frames.encode(frame)
+        data = _HEADER.pack(len(data), crc32(data)) + data
+        if self._is_paused:
+            self._queue.append(data)
+            self.queued += len(data)
+            self.is_full = self.queued >= MAX_QUEUE
+        else:
+            self._transport.write(data)
+
+    def ping(self) -> None:
+        """Ask for a sign of life. `silence` says how often this was in vain."""
+        self.silence += 1
+        self.send(Ping())
+
+    def was_amid_frame(self) -> bool:
+        """Whether a part of a frame has arrived since the last call."""
+        found, self._is_amid_frame = self._is_amid_frame, False
+        return found
 
     async def receive(self, kind: type[F], timeout: float | None) -> F:
-        """The next frame, which must be of this kind."""
+        """The next frame, which must be of this kind and arrive within the timeout."""
         async with asyncio.timeout(timeout):
-            while (frame := self._next()) is None:
+            return await self.receive_slowly(kind, None)
+
+    async def receive_slowly(self, kind: type[F], silence: float | None) -> F:
+        """The same, but the frame may take any time while bytes keep arriving."""
+        while (frame := self._next()) is None:
+            async with asyncio.timeout(silence):
                 await self._wait()
         if not isinstance(frame, kind):
             raise BadPeer(f"expected a frame {kind.__name__}, got {type(frame).__name__}")
@@ -83,6 +127,7 @@ class Connection(asyncio.BufferedProtocol):
         """End the connection at once."""
         if self._error is None:
             self._error = error or ConnectionError("the connection was closed")
+            self._queue.clear()
             self._transport.abort()
             self._changed.set()
 
@@ -93,14 +138,30 @@ class Connection(asyncio.BufferedProtocol):
         await self._changed.wait()
 
     def _next(self) -> Frame | None:
+        """The next whole frame, but no Ping or Pong."""
+        while True:
+            frame = self._decode_next()
+            if type(frame) is Ping:
+                self._pong()
+            elif type(frame) is Pong:
+                self.trouble = frame.trouble
+            else:
+                return frame
+
+    def _pong(self) -> None:
+        if self._own_trouble is not None and not self._is_paused:  # if so, other bytes will do
+            self._next_pong_at = self._now() + _PONG_PAUSE
+            self.send(Pong(self._own_trouble()))
+
+    def _decode_next(self) -> Frame | None:
         buffer = self._buffer
         if not self._has_preamble and len(buffer) >= len(_PREAMBLE):
             self._read_preamble()
         if len(buffer) < _HEADER.size:
             return None
         length, checksum = _HEADER.unpack_from(buffer)
-        if length > self.limit:
-            raise BadPeer(f"a frame has {length} bytes; the limit is {self.limit}")
+        if length > self._limit:
+            raise BadPeer(f"a frame has {length} bytes; the limit is {self._limit}")
         end = _HEADER.size + length
         if len(buffer) < end:
             return None
@@ -129,14 +190,24 @@ class Connection(asyncio.BufferedProtocol):
         """Send the preamble."""
         self._transport = cast("asyncio.Transport", transport)
         self.remote = (transport.get_extra_info("peername") or ["an unknown address"])[0]
-        with suppress(OSError):
-            tcp = transport.get_extra_info("socket")
-            tcp.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-            tcp.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            for name, value in _TCP_OPTIONS.items():
-                if hasattr(socket, name):
-                    tcp.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)
         self._transport.write(_PREAMBLE)
+
+    def pause_writing(self) -> None:
+        """The transport has enough to do."""
+        self._is_paused = True
+
+    def resume_writing(self) -> None:
+        """The transport has room. asyncio does not expect a write before this call has ended."""
+        asyncio.get_running_loop().call_soon(self._drain)
+
+    def _drain(self) -> None:
+        self._is_paused = False
+        while self._queue and not self._is_paused and not self._transport.is_closing():
+            data = self._queue.popleft()
+            self.queued -= len(data)
+            self._transport.write(data)
+        if not self._queue:
+            self.is_full = False
 
     def get_buffer(self, sizehint: int) -> memoryview:
         """Where the next bytes go."""
@@ -145,18 +216,25 @@ class Connection(asyncio.BufferedProtocol):
     def buffer_updated(self, nbytes: int) -> None:
         """Bytes have arrived."""
         self._buffer += self._chunk[:nbytes]
+        self.silence = 0
+        now = self.heard_at = self._now()
         if self._handle is None:
             self._changed.set()
-            if len(self._buffer) > 2 * self.limit:
+            if len(self._buffer) > 2 * self._limit:
                 self.close(BadPeer("the other end sends without waiting for an answer"))
-            return
-        try:
-            while self._buffer and (frame := self._next()) is not None:
-                self._handle(frame)
-        except Exception as error:
-            self.close(error)
+        else:
+            try:
+                while self._buffer and (frame := self._next()) is not None:
+                    self._handle(frame)
+            except Exception as error:
+                self.close(error)
+        if self._buffer:
+            self._is_amid_frame = True
+            if now >= self._next_pong_at:
+                self._pong()
 
     def connection_lost(self, exc: Exception | None) -> None:
         """The connection has ended."""
         self._error = self._error or exc or ConnectionError("the other end closed the connection")
+        self._queue.clear()
         self._changed.set()

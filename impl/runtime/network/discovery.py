@@ -7,10 +7,10 @@ from dataclasses import dataclass
 
 from impl.runtime.errors import NotApplied
 from impl.runtime.network.endpoints import TLS, Endpoints
-from impl.runtime.network.frames import Greeting
+from impl.runtime.network.frames import Description, Greeting
 from impl.runtime.roster import Roster
 
-_STRANGER = Roster("", (), "", 1, 0, {}, {})
+_STRANGER = Roster("", (), "", 1, 0, {}, {}, version=1)
 """A node answers a roster without founders, and keeps nothing of it."""
 
 
@@ -27,16 +27,33 @@ class Discovery:
     """The ids that have a folder. No new node can take one of them."""
 
 
-async def discover(
-    address: str, *, tls: TLS | None = None, insecure: bool = False, timeout: float = 10.0
-) -> Discovery:
+@dataclass(frozen=True)
+class Visit:
+    """What a node tells a stranger."""
+
+    roster: Roster
+    status: bytes | None
+    """As JSON. None from a node of the first release."""
+
+
+async def visit(address: str, endpoints: Endpoints, timeout: float) -> Visit:
     """Ask the node at an address. Raises NotApplied if it does not answer."""
-    endpoints = Endpoints(tls, insecure)
     endpoints.parse(address)
     try:
         with closing(await endpoints.dial(address, timeout)) as connection:
             connection.send(Greeting(_STRANGER, _STRANGER.node, has_log=False))
             roster = (await connection.receive(Greeting, timeout)).roster
+            if roster.is_first_release:
+                return Visit(roster, None)
+            return Visit(roster, (await connection.receive(Description, timeout)).status)
     except OSError as error:
         raise NotApplied(f"{address}: {str(error) or 'no answer in time'}") from error
-    return Discovery(roster.cluster, roster.node, roster.addresses, frozenset(roster.folders))
+
+
+async def discover(
+    address: str, *, tls: TLS | None = None, insecure: bool = False, timeout: float = 10.0
+) -> Discovery:
+    """Ask the node at an address. Raises NotApplied if it does not answer."""
+    roster = (await visit(address, Endpoints(tls, insecure), timeout)).roster
+    addresses = {node: roster.address(node) for node in roster.addresses}
+    return Discovery(roster.cluster, roster.node, addresses, frozenset(roster.folders))

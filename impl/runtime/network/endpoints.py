@@ -5,35 +5,29 @@ from __future__ import annotations
 import asyncio
 import ipaddress
 import re
-import socket
 import ssl
-from dataclasses import dataclass
-from os import PathLike
 
+from impl.runtime.network.certificates import TLS as TLS  # noqa: PLC0414  # its former place
+from impl.runtime.network.certificates import Certificates
 from impl.runtime.network.connection import BadPeer, Connection
+from impl.runtime.system.present import system
+from impl.runtime.system.sockets import Accepted
 
 _ADDRESS = re.compile(r"(?:\[([\w:.%]+)\]|([\w.-]{1,253})):(\d{1,5})", re.ASCII)
 
 
-@dataclass(frozen=True)
-class TLS:
-    """PEM files for mutual TLS. Whoever has a certificate of the authority can act as a member."""
-
-    certificate: str | PathLike[str]
-    """It must name the host in this node's address."""
-    key: str | PathLike[str]
-    authority: str | PathLike[str]
-
-
 class Endpoints:
-    """Accepts and dials: with TLS, or else on loopback alone, unless it is `insecure`."""
+    """Accepts and dials: with TLS, or else on loopback alone, unless it is `insecure`.
 
-    def __init__(self, tls: TLS | None, insecure: bool) -> None:
+    `option` is the user's name for `tls`.
+    """
+
+    def __init__(self, tls: TLS | None, insecure: bool, option: str = "tls") -> None:
         if not isinstance(tls, TLS | None):
-            raise TypeError("tls must be TLS(certificate, key, authority), with three PEM files")
+            raise TypeError(f"{option} must be TLS(certificate, key, authority): three PEM files")
+        self.certificates = None if tls is None else Certificates(tls)
         self._anywhere = insecure or tls is not None
-        self._server = None if tls is None else _context(tls, ssl.Purpose.CLIENT_AUTH)
-        self._client = None if tls is None else _context(tls, ssl.Purpose.SERVER_AUTH)
+        self._option = option
 
     def parse(self, address: object) -> tuple[str, int]:
         """The host and the port. Raises ValueError if the address is invalid or not allowed."""
@@ -44,25 +38,25 @@ class Endpoints:
             )
         host = found[1] or found[2]
         if not self._anywhere and not _is_loopback(host):
-            fix = "pass tls=TLS(...), or insecure=True if you trust everyone on that network"
-            raise ValueError(f"{address} is not on loopback; {fix}")
+            fix = f"pass {self._option}=TLS(...), or insecure=True if you trust everyone"
+            raise ValueError(f"{address} is not on loopback; {fix} on that network")
         return host, int(found[3])
 
-    async def accept(self, accepted: socket.socket, timeout: float) -> Connection:
+    async def accept(self, accepted: Accepted, timeout: float) -> Connection:
         """The connection on an accepted socket. Raises OSError."""
-        connect = asyncio.get_running_loop().connect_accepted_socket
-        own = socket.socket(fileno=accepted.detach())  # from now on, only asyncio may close it
-        connection = Connection()  # with TLS, uvloop returns another protocol than this one
+        tls = None if self.certificates is None else (await self.certificates.renewed()).server
+        connection = Connection()
         async with asyncio.timeout(timeout):
-            await connect(lambda: connection, own, ssl=self._server)
+            await accepted.connect(connection, tls)
         return connection
 
     async def dial(self, address: str, timeout: float) -> Connection:
         """Connect to an address. Raises OSError."""
-        connect = asyncio.get_running_loop().create_connection
+        tls = None if self.certificates is None else (await self.certificates.renewed()).client
+        connection = Connection()
         try:
             async with asyncio.timeout(timeout):
-                _, connection = await connect(Connection, *self.parse(address), ssl=self._client)
+                await system().sockets.dial(*self.parse(address), connection, tls)
         except (ValueError, ssl.SSLError) as error:
             raise BadPeer(str(error)) from error
         return connection
@@ -73,18 +67,3 @@ def _is_loopback(host: str) -> bool:
         return ipaddress.ip_address(host).is_loopback
     except ValueError:
         return host == "localhost"
-
-
-def _context(tls: TLS, purpose: ssl.Purpose) -> ssl.SSLContext:
-    is_server = purpose is ssl.Purpose.CLIENT_AUTH
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER if is_server else ssl.PROTOCOL_TLS_CLIENT)
-    context.minimum_version = ssl.TLSVersion.TLSv1_3
-    context.verify_mode = ssl.CERT_REQUIRED
-    files = f"the authority {tls.authority}"
-    try:
-        context.load_verify_locations(tls.authority)
-        files = f"the certificate {tls.certificate} with the key {tls.key}"
-        context.load_cert_chain(tls.certificate, tls.key, password="")
-    except OSError as error:
-        raise ValueError(f"tls: cannot load {files}: {error.strerror}") from error
-    return context

@@ -7,7 +7,7 @@ A later release may add fields with defaults at the end. The greeting names send
 from __future__ import annotations
 
 from operator import attrgetter
-from typing import Annotated, TypeAlias
+from typing import Annotated, Literal, TypeAlias
 
 from msgspec import Meta, Struct, msgpack
 from msgspec.structs import asdict
@@ -18,6 +18,7 @@ from impl.runtime.roster import NodeId, Roster
 
 _Number: TypeAlias = Annotated[int, Meta(ge=0, le=2**63 - 1)]
 _Digest: TypeAlias = Annotated[int, Meta(ge=0, lt=2**32)]
+_Seconds: TypeAlias = Annotated[float, Meta(gt=0)]
 
 
 class _Frame(Struct, array_like=True):
@@ -88,6 +89,96 @@ class Report(_Frame, tag=8):
     """The sender waits for the receiver's digests up to this index."""
 
 
+class Ping(_Frame, tag=9):
+    """Asks for a Pong. This frame and the next six are unknown to the first release."""
+
+
+class Pong(_Frame, tag=10):
+    """The answer to a Ping, and to the bytes of a frame that takes long to arrive."""
+
+    trouble: str
+    """Why the sender is of no use although it answers; else empty."""
+
+
+class Inquiry(_Frame, tag=11):
+    """Asks the leader where its log ends, now that it has got all earlier proposals."""
+
+    number: int
+
+
+class Receipt(_Frame, tag=12):
+    """The answer to an Inquiry."""
+
+    number: int
+    term: int
+    last_index: int
+
+
+class AskTurn(_Frame, tag=13):
+    """Tells the leader how far the sender is with a snapshot."""
+
+    stage: Literal["waits", "takes", "done"]
+
+
+class GiveTurn(_Frame, tag=14):
+    """The leader lets the receiver take its snapshot."""
+
+
+class Description(_Frame, tag=15):
+    """The sender's `Status` as JSON. It follows the greeting to a stranger with a version."""
+
+    status: bytes
+
+
+class Hello(_Frame, tag=32):
+    """The first frame of a client, and the member's answer."""
+
+    cluster: str
+    trouble: str = ""
+
+
+class Submit(_Frame, tag=33):
+    """A client's command. Session 0 asks for a new session instead."""
+
+    call: int
+    timeout: _Seconds
+    session: _Number
+    nonce: _Number
+    number: _Number
+    oldest: _Number
+    command: bytes
+    version: Annotated[int, Meta(gt=0, le=2**63 - 1)]
+
+
+class Query(_Frame, tag=34):
+    """A client's question for the object's `query`."""
+
+    call: int
+    timeout: _Seconds
+    question: bytes
+    waits: bool
+
+
+class Cancel(_Frame, tag=35):
+    """The client no longer waits for a call."""
+
+    call: int
+
+
+Outcome: TypeAlias = Literal[
+    "ok", "unavailable", "refused", "unknown", "failed", "lost", "expired", "invalid"
+]
+
+
+class Answer(_Frame, tag=36):
+    """The end of a client's call."""
+
+    call: int
+    outcome: Outcome
+    data: bytes
+    """The encoded result, or the text of the error."""
+
+
 class _AppendEntries(_Frame, tag=16):
     term: int
     prev_log_index: int
@@ -144,8 +235,11 @@ class _TimeoutNow(_Frame, tag=23):
 
 _Replication: TypeAlias = _AppendEntries | _AppendReply | _Proposal | _ReadRequest | _ReadReply
 _Election: TypeAlias = _RequestVote | _VoteReply | _TimeoutNow
-_Operation: TypeAlias = Change | HandOver | LogLost | Report
-Frame: TypeAlias = Greeting | Offer | Part | Stored | _Operation | _Replication | _Election
+_Operation: TypeAlias = Change | HandOver | LogLost | Report | Inquiry | Receipt
+_Snapshots: TypeAlias = Offer | Part | Stored | AskTurn | GiveTurn
+_Connecting: TypeAlias = Greeting | Description | Ping | Pong
+_Clients: TypeAlias = Hello | Submit | Query | Cancel | Answer
+Frame: TypeAlias = _Connecting | _Snapshots | _Operation | _Replication | _Election | _Clients
 
 _FRAMES: dict[type[raft.Message], type[Frame]] = {
     raft.AppendReply: _AppendReply,

@@ -4,20 +4,26 @@ from __future__ import annotations
 
 import asyncio
 import logging
-import socket
-from collections.abc import Awaitable, Callable, Collection, Mapping
+from collections.abc import Awaitable, Callable, Collection, Iterator, Mapping
 from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from functools import partial
-from time import monotonic
 
 from impl.runtime.network.admission import Admission
-from impl.runtime.network.connection import MAX_FRAME, BadPeer, Connection
+from impl.runtime.network.connection import BadPeer, Connection
 from impl.runtime.network.endpoints import Endpoints
-from impl.runtime.network.frames import Frame, Greeting
+from impl.runtime.network.frames import Description, Frame, Greeting
 from impl.runtime.network.listener import Listener
-from impl.runtime.roster import DISPUTED
+from impl.runtime.roster import DISPUTED, Roster
+from impl.runtime.system.present import system
+from impl.runtime.system.sockets import Accepted
 from impl.runtime.tasks import Tasks, logger
+
+_SILENT = 10
+"""After so many pings in vain, a peer counts as unreachable."""
+_DEAD = 15
+"""After so many, its connection is replaced; but not before `_LEAST_LIFE` seconds."""
+_LEAST_LIFE = 2.0
 
 
 @dataclass(frozen=True)
@@ -26,11 +32,22 @@ class Dialing:
 
     endpoints: Endpoints
     addresses: Mapping[int, str]
-    """The user's. They count before those in the roster."""
+    """The user's."""
     pause: float
-    """Between two attempts."""
+    """Between two attempts, and between two pings."""
     patience: float
-    """For a connection, a greeting or a part of a snapshot."""
+    """For a connection or a greeting, and for silence during a snapshot's transfer."""
+
+
+@dataclass(frozen=True)
+class Handlers:
+    """What the connections need of their node. The first two may raise BadPeer."""
+
+    receive: Callable[[int, Frame], None]
+    receive_snapshot: Callable[[int, Connection], Awaitable[None]]
+    connected: Callable[[int], None]
+    trouble: Callable[[], str]
+    describe: Callable[[], bytes]
 
 
 @dataclass
@@ -38,29 +55,26 @@ class _Link:
     """The way to one peer."""
 
     connection: Connection | None = None
+    address: str = ""
+    roster: Roster | None = None
+    """The peer's, when it answered on this connection."""
     problem: str = "no answer yet"
+    answered_at: float | None = None
+    """On an earlier connection."""
     tried: asyncio.Event = field(default_factory=asyncio.Event)
     retry: asyncio.Event = field(default_factory=asyncio.Event)
 
 
 class Peers:
-    """The connections of a node. `receive` and `receive_snapshot` may raise BadPeer."""
+    """The connections of a node."""
 
     def __init__(
-        self,
-        dialing: Dialing,
-        admission: Admission,
-        tasks: Tasks,
-        receive: Callable[[int, Frame], None],
-        receive_snapshot: Callable[[int, Connection], Awaitable[None]],
-        connected: Callable[[int], None],
+        self, dialing: Dialing, admission: Admission, tasks: Tasks, handlers: Handlers
     ) -> None:
         self._dialing = dialing
         self._admission = admission
         self._tasks = tasks
-        self._receive = receive
-        self._receive_snapshot = receive_snapshot
-        self._connected = connected
+        self._handlers = handlers
         self._id = admission.roster.node
         self._listener = Listener(tasks, self._accept)
         self._wanted: Collection[int] = ()
@@ -73,6 +87,7 @@ class Peers:
         """Listen, and give each peer the chance to refuse this node."""
         dialing = self._dialing
         await self._listener.start(*dialing.endpoints.parse(address))
+        self._tasks.spawn(self._keep_pinging())
         self.want(peers)
         with suppress(TimeoutError):
             async with asyncio.timeout(dialing.patience / 2):
@@ -85,11 +100,37 @@ class Peers:
 
     def address(self, peer: int) -> str:
         """Where a peer is dialed; empty if that is unknown."""
-        return self._dialing.addresses.get(peer) or self._admission.roster.addresses.get(peer, "")
+        return self._admission.roster.address(peer)
 
     def problem(self, peer: int) -> str:
-        """Why there is no connection to a peer; empty if there is one."""
-        return self._links[peer].problem if peer in self._links else "not dialed yet"
+        """Why a peer does not answer, or its own trouble; empty if all is well."""
+        link = self._links.get(peer)
+        if link is None:
+            return "not dialed yet"
+        connection = link.connection
+        if connection is None:
+            return link.problem
+        if connection.silence > _SILENT:
+            return "it does not answer pings"
+        return connection.trouble
+
+    def answered_at(self, peer: int) -> float | None:
+        """When a peer last answered a greeting or a ping."""
+        link = self._links.get(peer)
+        if link is None:
+            return None
+        return link.answered_at if link.connection is None else link.connection.heard_at
+
+    def is_first_release(self, peer: int) -> bool:
+        """Whether a peer may run 195e72b9, and so must get no newer frame."""
+        link = self._links.get(peer)
+        return link is None or link.roster is None or link.roster.is_first_release
+
+    def sending_long(self) -> Iterator[int]:
+        """The peers from which a part of a frame has arrived since the last call."""
+        for (peer, _), connection in self._accepted.items():
+            if connection.was_amid_frame():
+                yield peer
 
     # --- Dialing
 
@@ -107,23 +148,31 @@ class Peers:
             connection.send(frame)
 
     def announce(self) -> None:
-        """Tell all peers the new roster."""
-        for peer in self._links:
+        """Tell all peers the new roster, and follow those that have moved."""
+        for peer, link in self._links.items():
             self.send(peer, self._admission.greeting(peer))
+            if link.address != self.address(peer):
+                self._replace(link, "it has moved")
         for (peer, _), connection in self._accepted.items():
             if self._admission.roster.folders[peer] == DISPUTED:
                 connection.close()
 
-    async def dial(self, peer: int, for_snapshot: bool = False) -> Connection:
+    async def dial_for_snapshot(self, peer: int) -> Connection:
         """A new connection, after the greetings. Raises OSError."""
+        return await self._dial(peer, _Link(), for_snapshot=True)
+
+    async def _dial(self, peer: int, link: _Link, for_snapshot: bool = False) -> Connection:
         dialing = self._dialing
-        connection = await dialing.endpoints.dial(self.address(peer), dialing.patience)
+        link.address = self.address(peer)
+        connection = await dialing.endpoints.dial(link.address, dialing.patience)
         try:
             connection.send(self._admission.greeting(peer, for_snapshot))
-            self._admission.admit_answer(peer, await connection.receive(Greeting, dialing.patience))
+            answer = await connection.receive(Greeting, dialing.patience)
+            self._admission.admit_answer(peer, answer)
         except BaseException:
             connection.close()
             raise
+        link.roster = answer.roster
         return connection
 
     def _link(self, peer: int) -> _Link:
@@ -138,30 +187,48 @@ class Peers:
         while not link.tried.is_set() or peer in self._wanted:
             link.retry.clear()
             try:
-                with closing(await self.dial(peer)) as link.connection:
+                with closing(await self._dial(peer, link)) as link.connection:
                     self.send(peer, self._admission.greeting(peer))  # it may have changed since
                     self._note(peer, link, "", logging.INFO)
-                    self._connected(peer)
+                    self._handlers.connected(peer)
                     await link.connection.serve(_refuse)
             except OSError as error:
                 level = logging.WARNING if isinstance(error, BadPeer) else logging.INFO
                 self._note(peer, link, str(error) or "no answer in time", level)
-            link.connection = None
+            link.answered_at = self.answered_at(peer)
+            link.connection = link.roster = None
             with suppress(TimeoutError):
                 async with asyncio.timeout(self._dialing.pause):
                     await link.retry.wait()
         del self._links[peer]
 
+    async def _keep_pinging(self) -> None:
+        """Silence is counted in pings, so a pause of this node is not held against its peers."""
+        pause = self._dialing.pause
+        while True:
+            await asyncio.sleep(pause)
+            for peer, link in self._links.items():
+                if link.connection is None or self.is_first_release(peer):
+                    continue
+                link.connection.ping()
+                if link.connection.silence > max(_DEAD, _LEAST_LIFE / pause):
+                    self._replace(link, "it does not answer pings")
+
+    def _replace(self, link: _Link, reason: str) -> None:
+        if link.connection is not None:
+            link.connection.close(ConnectionError(reason))
+        link.retry.set()
+
     def _note(self, peer: int, link: _Link, problem: str, level: int) -> None:
         if problem != link.problem:
-            whom = f"node {peer} at {self.address(peer)!r}"
+            whom = f"node {peer} at {link.address!r}"
             logger.log(level, "node %d: %s: %s", self._id, whom, problem or "connected")
         link.problem = problem
         link.tried.set()
 
     # --- Listening
 
-    async def _accept(self, accepted: socket.socket) -> None:
+    async def _accept(self, accepted: Accepted) -> None:
         try:
             connection = await self._dialing.endpoints.accept(accepted, self._dialing.patience)
             with closing(connection):
@@ -169,39 +236,46 @@ class Peers:
         except OSError as error:
             logger.debug("node %d: an incoming connection has ended: %r", self._id, error)
 
-    async def _serve(self, connection: Connection, accepted: socket.socket) -> None:
+    async def _serve(self, connection: Connection, accepted: Accepted) -> None:
         try:
             greeting = await connection.receive(Greeting, self._dialing.patience)
             peer = greeting.roster.node
             connection.send(self._admission.greeting(peer))
-            if not greeting.roster.founders:  # a new node, which only asks
+            if not greeting.roster.founders:  # a stranger or a new node, which only asks
+                if not greeting.roster.is_first_release:
+                    connection.send(Description(self._handlers.describe()))
                 return
             self._admission.admit(greeting)
             self._listener.trust(accepted)
-            self._welcome(connection, peer, greeting.for_snapshot)
+            self._welcome(connection, greeting)
             if greeting.for_snapshot:
-                await self._receive_snapshot(peer, connection)
+                await self._handlers.receive_snapshot(peer, connection)
             else:
                 await connection.serve(partial(self._handle, peer))
         except BadPeer as error:
-            if monotonic() >= self._quiet_until:  # bad bytes must not fill a disk with warnings
-                self._quiet_until = monotonic() + self._dialing.patience
+            now = system().monotonic()
+            if now >= self._quiet_until:  # bad bytes must not fill a disk with warnings
+                self._quiet_until = now + self._dialing.patience
                 text = "node %d: closed a connection from %s: %s"
                 logger.warning(text, self._id, connection.remote, error)
 
-    def _welcome(self, connection: Connection, peer: int, for_snapshot: bool) -> None:
-        connection.limit = MAX_FRAME
-        earlier = self._accepted.get((peer, for_snapshot))
+    def _welcome(self, connection: Connection, greeting: Greeting) -> None:
+        roster = greeting.roster
+        connection.trust(None if roster.is_first_release else self._handlers.trouble)
+        earlier = self._accepted.get((roster.node, greeting.for_snapshot))
         if earlier is not None:
             earlier.close()
-        self._accepted[peer, for_snapshot] = connection
-        self._link(peer).retry.set()
+        self._accepted[roster.node, greeting.for_snapshot] = connection
+        link = self._link(roster.node)
+        if link.roster is not None and link.roster.life < roster.life:
+            self._replace(link, "it has started again")
+        link.retry.set()
 
     def _handle(self, peer: int, frame: Frame) -> None:
         if type(frame) is Greeting:
             self._admission.admit(frame)
         else:
-            self._receive(peer, frame)
+            self._handlers.receive(peer, frame)
 
 
 def _refuse(frame: Frame) -> None:

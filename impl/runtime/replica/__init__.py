@@ -5,9 +5,14 @@
 - `replica.py`, `blocking.py`: what users call. `settings.py`, `status.py`: what goes in and out.
 - `opening.py`: the start from a folder, a backup or a running cluster.
 - `backups.py`: a backup of a running node. `salvaging.py`: one from the folder of a stopped node.
+  `inspecting.py`: what a folder holds.
 - `driver.py`: the host's events, and the order of writing, sending and applying.
-- `commands.py`, `reads.py`: the calls that wait. `changes.py`: members and leadership.
+- `calls.py`: lets a command in. `serving.py`: the port for clients.
+- `commands.py`, `reads.py`: the calls that wait. `losses.py`: which commands must be sent again.
+- `changes.py`: members and leadership. `requests.py`: the leader's guard for them.
+- `hearing.py`: which peers count as alive.
 - `compaction.py`: takes and restores snapshots. `transfers.py`: sends and receives them.
+  `turns.py`: which node may take one.
 - `comparison.py`: exchanges digests with the peers. `tally.py`: counts who agrees.
   `verdicts.py`: remembers that this node has differed.
 - `versions.py`: admits commands of a new version of `apply`.

@@ -4,16 +4,14 @@ from __future__ import annotations
 
 from contextlib import ExitStack, closing
 from pathlib import Path
-from time import monotonic
 
 from impl.runtime.disk import snapshots
 from impl.runtime.disk.files import Folder
-from impl.runtime.disk.snapshots import SnapshotWriter
 from impl.runtime.machine.sessions import Sessions
 from impl.runtime.replica.changes import until
 from impl.runtime.replica.driver import Driver
 from impl.runtime.replica.settings import AnyPath
-from impl.runtime.tasks import in_thread
+from impl.runtime.tasks import closed_in_thread, in_thread
 
 
 def backup_path(file: AnyPath, folder: Path) -> Path:
@@ -31,9 +29,15 @@ class Draft:
         self.digests = sessions.digests
         self.index = self.digests.last.index
         folder = opened.enter_context(closing(Folder(path.parent)))
-        writer = SnapshotWriter(folder, path.name, snapshots.BACKUP)
-        self.writer = opened.enter_context(closing(writer))
-        writer.add(sessions.backup())
+        self._writer = snapshots.writer_in(folder, path.name, opened, snapshots.BACKUP)
+        self._parts = sessions.backup()
+        if not self._parts.is_copy:
+            self._writer.add(self._parts)
+
+    def finish(self) -> None:
+        """Make the file durable. This does not use the object any more."""
+        self._writer.add(self._parts)
+        self._writer.finish()
 
 
 async def back_up(driver: Driver, path: Path, seconds: float, stale: bool) -> None:
@@ -59,10 +63,10 @@ async def _attempt(driver: Driver, path: Path, seconds: float, stale: bool) -> b
         driver.wake()
         return is_replaced() or comparison.confirms(needed)
 
-    with ExitStack() as opened:
+    async with closed_in_thread() as opened:
         await driver.applier.lend(lambda: drafts.append(Draft(sessions, path, opened)), vital=False)
-        await until(driver, is_settled, monotonic() + seconds)
+        await until(driver, is_settled, driver.now() + seconds)
         if is_replaced():
             return False
-        await in_thread(drafts[0].writer.finish)
+        await in_thread(drafts[0].finish)
     return True

@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import asyncio
-import os
 from collections.abc import Awaitable, Callable, Mapping
-from concurrent.futures import Future
-from contextlib import closing, suppress
-from threading import Lock, Thread, current_thread
 from typing import Any, Generic, Self, Unpack
 
 from impl.runtime.errors import Stopped
+from impl.runtime.loop_thread import LoopThread
 from impl.runtime.machine.long_work import LongWork
 from impl.runtime.replica.replica import M, Replica, T
 from impl.runtime.replica.settings import AnyPath, Options
@@ -34,13 +31,8 @@ class BlockingReplica(Generic[M]):
         **options: Unpack[Options],
     ) -> None:
         self._replica = Replica(machine, folder=folder, id=id, members=members, **options)
-        self._thread = Thread(target=self._run, name=f"ionian-replica-{id}", daemon=True)
-        self._process: int | None = None
-        self._lock = Lock()
-        self._loop: asyncio.AbstractEventLoop | None = None
-        """None unless calls are accepted. It changes under the lock."""
-        self._new_loop = Future[asyncio.AbstractEventLoop]()
-        self._closing = asyncio.Event()
+        self._thread = LoopThread("the replica", f"ionian-replica-{id}", self._replica.close)
+        self._call = self._thread.call
 
     def __enter__(self) -> Self:
         self.start()
@@ -51,12 +43,8 @@ class BlockingReplica(Generic[M]):
 
     def start(self) -> None:
         """Open the folder and the port."""
-        with self._lock:
-            if self._new_loop.done():
-                raise RuntimeError("a replica starts only once; make a new one, with a new object")
-            self._process = os.getpid()
-            self._thread.start()
-            self._loop = self._new_loop.result()
+        if not self._thread.start():
+            raise RuntimeError("a replica starts only once; make a new one, with a new object")
         try:
             self._call(self._replica.start)
         except BaseException:
@@ -65,13 +53,7 @@ class BlockingReplica(Generic[M]):
 
     def close(self) -> None:
         """Let waiting calls end, hand leadership over, and release the folder and the port."""
-        self._check_thread()
-        with self._lock:
-            if self._loop is not None:
-                self._loop.call_soon_threadsafe(self._closing.set)
-            self._loop = None
-        if self._thread.is_alive():
-            self._thread.join()
+        self._thread.close()
 
     def wait_stopped(self) -> None:
         """Wait until the replica has stopped. If an error has stopped it, raise that error."""
@@ -95,6 +77,10 @@ class BlockingReplica(Generic[M]):
         """Call `query` with the object, which has every command that was acknowledged anywhere."""
         return self._call(lambda: self._replica.read(query, timeout=timeout, stale=stale))
 
+    def wait_for(self, query: Callable[[M], T | None], *, timeout: float | None = None) -> T:
+        """Return the first answer of `query` that is true. It runs after each command."""
+        return self._call(lambda: self._replica.wait_for(query, timeout=timeout))
+
     def backup(self, file: AnyPath, *, timeout: float | None = None, stale: bool = False) -> None:
         """Write the state to a file, for `from_backup`."""
         self._call(lambda: self._replica.backup(file, timeout=timeout, stale=stale))
@@ -109,7 +95,7 @@ class BlockingReplica(Generic[M]):
         async def status() -> Status:
             return self._replica.status()
 
-        if current_thread() is self._thread:
+        if self._thread.is_current:
             return self._replica.status()
         try:
             return self._call(status)
@@ -146,36 +132,10 @@ class BlockingReplica(Generic[M]):
         """Remove a node and add a voter in one change."""
         self._call(lambda: self._replica.replace_member(old, new, address, timeout=timeout))
 
-    def _check_thread(self) -> None:
-        if current_thread() is self._thread:
-            raise RuntimeError("the replica would wait for itself; call it from another thread")
+    def move_member(self, node: int, address: str, *, timeout: float | None = None) -> None:
+        """Tell all nodes a member's new address."""
+        self._call(lambda: self._replica.move_member(node, address, timeout=timeout))
 
-    def _call(self, method: Callable[[], Awaitable[T]]) -> T:
-        async def call() -> T:
-            return await method()
-
-        if self._process not in (None, os.getpid()):
-            raise RuntimeError("the replica runs in the parent process; start it after the fork")
-        self._check_thread()
-        with self._lock:
-            if self._loop is None:
-                raise Stopped("the replica does not run; call it within `with`")
-            result = asyncio.run_coroutine_threadsafe(call(), self._loop)
-        try:
-            return result.result()
-        finally:
-            result.cancel()  # after Ctrl-C
-
-    def _run(self) -> None:
-        with closing(asyncio.new_event_loop()) as loop:
-            self._new_loop.set_result(loop)
-            serving = loop.create_task(self._serve())
-            while not serving.done():
-                with suppress(SystemExit, KeyboardInterrupt):  # from `apply`; callers still wait
-                    loop.run_until_complete(serving)
-
-    async def _serve(self) -> None:
-        await self._closing.wait()
-        await self._replica.close()
-        while calls := asyncio.all_tasks() - {asyncio.current_task()}:
-            await asyncio.wait(calls)
+    def run(self, work: Callable[[Replica[M]], Awaitable[T]]) -> T:
+        """Await a function of the `Replica` in its thread, such as a call of `ionian.objects`."""
+        return self._call(lambda: work(self._replica))

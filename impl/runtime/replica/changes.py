@@ -1,4 +1,4 @@
-"""Changes of the members and of the leader, asked for at any node."""
+"""Changes of the members, their addresses and the leader, asked for at any node."""
 
 from __future__ import annotations
 
@@ -6,12 +6,14 @@ import asyncio
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
-from time import monotonic
 
 from impl.raft import Members
 from impl.runtime.errors import NotApplied, OutcomeUnknown
 from impl.runtime.network.frames import Change, HandOver
 from impl.runtime.replica.driver import Driver
+from impl.runtime.replica.requests import would_strand
+from impl.runtime.roster import Roster
+from impl.runtime.system.present import system
 
 _GLANCE = 0.01
 """Seconds between two looks at a condition. These calls are rare."""
@@ -48,7 +50,7 @@ async def until(driver: Driver, condition: Callable[[], object], deadline: float
     """Wait for a condition. Raises NotApplied at the deadline, or if the node stops."""
     while not condition():
         driver.check_running()
-        if monotonic() >= deadline:
+        if driver.now() >= deadline:
             raise NotApplied(f"timed out: {driver.obstacle()}")
         await asyncio.sleep(_GLANCE)
 
@@ -68,11 +70,10 @@ async def _insist(
             return True
         leader = driver.node.leader
         frame = request()
-        is_due = asked_at is None or monotonic() > asked_at + driver.settings.dialing.pause
+        is_due = asked_at is None or driver.now() > asked_at + driver.settings.dialing.pause
         if is_due and frame is not None and leader is not None:
-            asked_at = monotonic()
-            send = driver.receive if leader == driver.id else driver.peers.send
-            send(leader, frame)
+            asked_at = driver.now()
+            driver.send(leader, frame)
         return False
 
     try:
@@ -93,7 +94,8 @@ async def change_members(driver: Driver, wish: Wish, deadline: float) -> None:
         if not wish.may_begin(host.applied_members):
             return None
         goal = wish.goal(host.applied_members)
-        stranded = goal.voters if _would_strand(driver, goal) else ()
+        down = {node for node in host.applied_members.voters if driver.hearing.problem(node)}
+        stranded = goal.voters if would_strand(host.applied_members, goal.voters, down) else ()
         return None if stranded else Change(host.applied_index, goal.voters, goal.learners)
 
     def is_done() -> bool:
@@ -113,20 +115,33 @@ async def change_members(driver: Driver, wish: Wish, deadline: float) -> None:
         raise
 
 
-def _would_strand(driver: Driver, goal: Members) -> bool:
-    """Whether too few of the next voters run. Such a change can neither end nor be called off."""
-    present = set(driver.host.applied_members.voters)
-    staying = present.intersection(goal.voters)  # Raft itself waits for the new ones
-    down = [node for node in staying - {driver.id} if driver.peers.problem(node)]
-    return staying != present and 2 * len(down) >= len(goal.voters)
+async def move_member(driver: Driver, node: int, address: str, deadline: float) -> None:
+    """Return when this node has stored the address, and each member that it reaches has got it."""
+    admission = driver.admission
+    admission.update(admission.roster.moved(node, address, system().microseconds()))
+    stamp = admission.roster.moves[node].stamp
+
+    def has_it(roster: Roster | None) -> bool:
+        return roster is not None and node in roster.moves and roster.moves[node].stamp >= stamp
+
+    def is_known() -> bool:
+        peers = [peer for peer in driver.node.members.nodes if peer != driver.id]
+        reached = [peer for peer in peers if not driver.peers.problem(peer)]
+        told = [peer for peer in reached if not driver.peers.is_first_release(peer)]
+        return has_it(driver.log.roster) and all(has_it(admission.met.get(p)) for p in told)
+
+    try:
+        await until(driver, is_known, deadline)
+    except NotApplied as error:
+        raise OutcomeUnknown(f"the address may still spread; {error}") from error.__cause__
 
 
 async def transfer_leadership(driver: Driver, target: int, deadline: float) -> None:
     """Return when the target leads."""
     node = driver.node
 
-    def request() -> HandOver:
-        return HandOver(node.current_term, target)
+    def request() -> HandOver | None:
+        return None if driver.hearing.problem(target) else HandOver(node.current_term, target)
 
     await _insist(driver, request, lambda: node.leader == target, deadline)
 
@@ -137,19 +152,20 @@ async def leave(driver: Driver) -> None:
     patience = driver.settings.election_timeout
 
     def successors() -> list[int]:
-        reached = [n for n in node.members.voters if n != driver.id and not driver.peers.problem(n)]
+        others = [n for n in node.members.voters if n != driver.id]
+        reached = [n for n in others if not driver.hearing.problem(n)]
         return reached if node.voters.is_quorum([driver.id, *reached]) else []
 
     def is_idle() -> bool:
-        return not len(driver.commands) and not len(driver.reads)
+        return not len(driver.commands) and len(driver.reads) == len(driver.reads.watching)
 
     def is_relieved() -> bool:
         return node.leader not in (None, driver.id) or target not in successors()
 
     with suppress(NotApplied):
-        await until(driver, is_idle, monotonic() + patience)
+        await until(driver, is_idle, driver.now() + patience)
     if node.leader == driver.id and successors():
         target = max(successors(), key=lambda n: node.progress[n].match_index)
         driver.receive(driver.id, HandOver(node.current_term, target))
         with suppress(NotApplied):
-            await until(driver, is_relieved, monotonic() + patience)
+            await until(driver, is_relieved, driver.now() + patience)

@@ -9,17 +9,17 @@ from __future__ import annotations
 import asyncio
 from collections import deque
 from collections.abc import Callable
-from time import monotonic
 from typing import Any
 
 from msgspec import Struct
 
 from impl.runtime.errors import NotApplied, OutcomeUnknown, Overloaded, ReplicaError
-from impl.runtime.machine.sessions import Batch, Failure, encode_batch
+from impl.runtime.machine.entries import UNVERSIONED, Batch, encode_batch
+from impl.runtime.machine.sessions import Failure
 from impl.runtime.replica.comparison import Comparison
 from impl.runtime.replica.versions import Versions
+from impl.runtime.system.present import system
 
-MAX_COMMAND = 4 << 20
 MAX_PENDING_BYTES = 256 << 20
 _BATCH_COMMANDS = 1024
 _BATCH_BYTES = 256 << 10
@@ -47,7 +47,7 @@ class _Held(Struct):
 
 
 class Commands:
-    """Batches commands, and repeats a batch that has no result after `patience` seconds."""
+    """Batches commands. It looks for timeouts at least every `patience` seconds."""
 
     def __init__(
         self,
@@ -59,7 +59,11 @@ class Commands:
         patience: float,
     ) -> None:
         self.waiting: deque[_Call] = deque()
-        self.must_repeat = False
+        self.repeat_from: int | None = None
+        """The number of the first batch that must be proposed again."""
+        self.next_number = 0
+        self.next_to_apply = 0
+        """The number after that of the last applied batch."""
         self.held: dict[int, _Held] = {}
         """The results of applied batches, until the comparison lets them out."""
         self._comparison = comparison
@@ -70,10 +74,8 @@ class Commands:
         self._patience = patience
         self._loop = asyncio.get_running_loop()
         self._proposed: dict[int, _Proposed] = {}
-        self._next = 0
+        self._now = system().monotonic
         self._waiting_bytes = self._proposed_bytes = self._proposed_commands = 0
-        self._progress_at = 0.0
-        self._repeats = 0
         self._sweep_at = 0.0
 
     def __len__(self) -> int:
@@ -81,26 +83,23 @@ class Commands:
 
     def add(self, command: bytes, timeout: float, version: int) -> asyncio.Future[Any]:
         """Accept an encoded command. Returns its future result."""
-        size = len(command)
-        if size > MAX_COMMAND:
-            raise ValueError(f"the command has {size} bytes, the limit is {MAX_COMMAND}; split it")
         pending = len(self.waiting) + self._proposed_commands
         if pending >= self._max_pending or self._waiting_bytes > MAX_PENDING_BYTES:
             raise Overloaded(f"{pending} commands wait at node {self._node}; submit fewer at once")
-        call = _Call(command, self._loop.create_future(), monotonic() + timeout, version)
+        call = _Call(command, self._loop.create_future(), self._now() + timeout, version)
         self.waiting.append(call)
-        self._waiting_bytes += size
+        self._waiting_bytes += len(command)
         if timeout < self._patience:
             self._sweep_at = min(self._sweep_at, call.deadline)
         return call.result
 
     def propose(self, propose: Callable[[bytes], object]) -> None:
         """Propose what is due. If `propose` raises, its batch stays due."""
-        if self.must_repeat:
+        if self.repeat_from is not None:
             for number, batch in self._proposed.items():
-                propose(self._entry(number, batch))
-            self.must_repeat = False
-            self._progress_at = monotonic()
+                if number >= self.repeat_from:
+                    propose(self._entry(number, batch))
+            self.repeat_from = None
         while self.waiting and self._has_room():
             batch = self._take()
             if not batch.calls:
@@ -108,18 +107,19 @@ class Commands:
                     return
                 continue
             try:
-                propose(self._entry(self._next, batch))
+                propose(self._entry(self.next_number, batch))
             except Exception:
                 self.waiting.extendleft(reversed(batch.calls))
                 self._waiting_bytes += batch.size
                 raise
-            if not self._proposed:
-                self._progress_at = monotonic()
-                self._repeats = 0
-            self._proposed[self._next] = batch
+            self._proposed[self.next_number] = batch
             self._proposed_commands += len(batch.calls)
             self._proposed_bytes += batch.size
-            self._next += 1
+            self.next_number += 1
+
+    def first_unapplied(self) -> int | None:
+        """The number of the first proposed batch that this node has not applied."""
+        return next((number for number in self._proposed if number >= self.next_to_apply), None)
 
     def _has_room(self) -> bool:
         few = self._proposed_commands < _PROPOSED_COMMANDS
@@ -132,7 +132,7 @@ class Commands:
     def _take(self) -> _Proposed:
         calls: list[_Call] = []
         size = 0
-        version = 1
+        version = UNVERSIONED
         for _ in range(min(len(self.waiting), _BATCH_COMMANDS)):
             call = self.waiting.popleft()
             if call.result.done():
@@ -157,10 +157,9 @@ class Commands:
 
     def answer(self, number: int, results: list[object]) -> None:
         """A batch was applied."""
+        self.next_to_apply = number + 1
         if number not in self._proposed:
             return
-        self._progress_at = monotonic()
-        self._repeats = 0
         self._comparison.notice_result()
         doubted_index = self._comparison.doubted_index()
         if self._comparison.confirms(doubted_index) and not self.held:
@@ -191,17 +190,9 @@ class Commands:
         self._proposed_bytes -= batch.size
         return batch.calls
 
-    def notice_loss(self) -> None:
-        """Repeat the batches if no result has come for too long."""
-        now = monotonic()
-        is_late = now > self._progress_at + self._patience * min(1 + self._repeats, 4)
-        if len(self._proposed) > len(self.held) and is_late and not self.must_repeat:
-            self.must_repeat = True
-            self._repeats += 1
-
     def tick(self, obstacle: Callable[[], str]) -> None:
         """Notice timeouts. A timer for each call would cost more than the call."""
-        now = monotonic()
+        now = self._now()
         if now >= self._sweep_at:
             self._sweep_at = now + self._patience
             if len(self):

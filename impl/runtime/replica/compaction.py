@@ -7,19 +7,26 @@ get the file, and the next start deletes it. So the state of a node that differs
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import Callable
-from contextlib import closing
+from contextlib import ExitStack, closing
 from dataclasses import dataclass
 from functools import partial
 
 from impl.host import RaftHost
-from impl.host.events import Compact
+from impl.host.events import Compact, Event
 from impl.runtime.disk import snapshots
 from impl.runtime.disk.log import Log
 from impl.runtime.disk.snapshots import SnapshotReader, SnapshotWriter
-from impl.runtime.errors import DiskError
+from impl.runtime.errors import DiskError, NoDescriptor
 from impl.runtime.machine.applier import Applier
-from impl.runtime.tasks import Tasks, in_thread, logger
+from impl.runtime.machine.sessions import Sessions
+from impl.runtime.replica.turns import Turn
+from impl.runtime.system.present import system
+from impl.runtime.tasks import Tasks, closed_in_thread, in_thread, logger
+
+_PAUSE = 0.2
+"""Seconds before the next attempt, while the process has no free descriptor."""
 
 
 @dataclass(frozen=True)
@@ -30,36 +37,46 @@ class _Taken:
     name: str
 
 
-class Compaction:
-    """The state machine as the host sees it: its snapshots are names.
+@dataclass(frozen=True)
+class Hooks:
+    """What compaction needs of its node."""
 
-    `wake` must have `proceed` called. `restored` is called when the object has a snapshot's state.
-    """
+    wake: Callable[[], None]
+    """It must have `proceed` called."""
+    restored: Callable[[], None]
+    """The object has a snapshot's state."""
+    happen: Callable[[Event], object]
+    is_awaited: Callable[[int], bool]
+    """Whether a follower still needs entries up to an index. They then stay for one more interval;
+    otherwise each compaction would send the slowest follower a snapshot."""
+    confirms: Callable[[int], bool]
+
+
+class Compaction:
+    """The state machine as the host sees it: its snapshots are names."""
 
     def __init__(
-        self,
-        log: Log,
-        applier: Applier,
-        tasks: Tasks,
-        snapshot_bytes: int,
-        wake: Callable[[], None],
-        restored: Callable[[], None],
+        self, log: Log, applier: Applier, tasks: Tasks, turn: Turn, least: int, hooks: Hooks
     ) -> None:
         self.failure: Exception | None = None
-        """The error of the last `snapshot()` that failed."""
-        self._wake = wake
-        self._restored = restored
+        """Why the last snapshot failed."""
+        self.compacted_at: float | None = None
+        self._hooks = hooks
+        self._turn = turn
         self._demanded = 0
         self._log = log
         self._applier = applier
         self._tasks = tasks
-        self._snapshot_bytes = snapshot_bytes
-        self._interval = snapshot_bytes
+        self._least = least
+        self._interval = least
         """At least the last snapshot's size, so a large state is not written over and over."""
         self._began_at = 0
+        self._is_put_off = False
         self._taking: asyncio.Task[None] | None = None
         self._taken: _Taken | None = None
         self._cleaned_index = log.snapshot_index
+        self._restores = 0
+        """Those that wait or run. Their files must stay."""
 
     def apply(self, command: bytes) -> None:
         """Do nothing. The host leaves out empty entries, so the driver queues all by itself."""
@@ -78,59 +95,96 @@ class Compaction:
         assert self._taken is not None, "only `proceed` compacts"
         return self._taken.name.encode()
 
+    # --- Restoring
+
     def restore(self, data: bytes) -> None:
         """Queue the restoring of the file with this name."""
-        sessions = self._applier.sessions
-        name = data.decode()
-        reader = SnapshotReader(self._log.folder.path / name)
+        self._restores += 1
+        self._applier.lend(partial(self._read, data.decode()), vital=True)
+        self._applier.then(self._restored)
+
+    def _read(self, name: str) -> None:
         index = snapshots.index_in(name)
         assert index is not None, "the name was checked before the log took it"
-        self._interval = max(self._snapshot_bytes, reader.size)
-        restoring = self._applier.lend(partial(sessions.restore, reader, index), vital=True)
-        restoring.add_done_callback(lambda _: reader.close())
-        self._applier.then(self._restored)
-        self._applier.then(self._applier.announce)
+        with closing(self._open(name)) as reader:
+            self._interval = max(self._least, reader.size)
+            self._applier.sessions.restore(reader, index)
 
-    def proceed(
-        self, host: RaftHost, is_awaited: Callable[[int], bool], confirms: Callable[[int], bool]
-    ) -> None:
-        """Take the next step, between two writes.
+    def _open(self, name: str) -> SnapshotReader:
+        """The object cannot go on without this file, so its thread waits for a descriptor."""
+        while True:
+            try:
+                return snapshots.reader_in(self._log.folder, name)
+            except NoDescriptor:
+                if self._tasks.is_closed:
+                    raise
+                time.sleep(_PAUSE)
 
-        `is_awaited` says whether a follower still needs entries up to an index. They stay for one
-        more interval then; otherwise each compaction would send the slowest follower a snapshot.
-        """
+    def _restored(self) -> None:
+        self._restores -= 1
+        self._hooks.restored()
+        self._applier.announce(self._applier.applied_index)
+
+    # --- Taking
+
+    def proceed(self, host: RaftHost) -> None:
+        """Take the next step, between two writes."""
         durable = self._log.snapshot_index
-        if durable > self._cleaned_index:
+        if durable > self._cleaned_index and not self._restores:
             self._cleaned_index = durable
-            self._tasks.spawn(
-                in_thread(partial(snapshots.remove_before, self._log.folder, durable))
-            )
-        is_due = self._applier.applied_bytes - self._began_at >= self._interval
+            self.compacted_at = system().monotonic()
+            removing = partial(snapshots.remove_before, self._log.folder, durable)
+            self._tasks.spawn(in_thread(removing))
+        is_due = self._applier.applied_bytes - self._began_at >= self._interval or self._is_put_off
         is_due = is_due or self._log.storage.first_index() <= self._demanded <= host.applied_index
-        taken = self._taken
-        if taken is not None:
-            if taken.index <= durable:  # the leader's snapshot has overtaken it
-                self._taken = None
-            elif confirms(taken.index) and (is_due or not is_awaited(taken.index)):
-                host.handle(Compact(host.id, taken.index, self.snapshot()))
-                self._taken = None
-        elif is_due and (self._taking is None or self._taking.done()):
+        if self._taken is not None:
+            self._compact(host, self._taken, is_due)
+        elif self._taking is not None:
+            return
+        elif not is_due:
+            self._turn.give_back()
+        elif self._turn.take():
             self._began_at = self._applier.applied_bytes
-            self._taking = self._tasks.spawn(self._take(host))
-            self._taking.add_done_callback(lambda _: self._wake())
+            self._is_put_off = False
+            self._taking = self._tasks.spawn(self._take_in_turn(host))
+
+    def _compact(self, host: RaftHost, taken: _Taken, is_due: bool) -> None:
+        hooks = self._hooks
+        if taken.index <= self._log.snapshot_index:  # the leader's snapshot has overtaken it
+            self._taken = None
+        elif hooks.confirms(taken.index) and (is_due or not hooks.is_awaited(taken.index)):
+            hooks.happen(Compact(host.id, taken.index, self.snapshot()))
+            self._taken = None
+
+    async def _take_in_turn(self, host: RaftHost) -> None:
+        try:
+            await self._take(host)
+        except NoDescriptor as error:
+            if not isinstance(self.failure, NoDescriptor):
+                logger.warning("node %d: a snapshot is put off: %s", host.id, error)
+            self.failure = error
+            self._is_put_off = True
+            self._turn.give_back()
+            await asyncio.sleep(_PAUSE)
+        # The node answers again only when it has applied what has gathered meanwhile.
+        self._applier.then(self._end_turn)
+        self._hooks.wake()
+
+    def _end_turn(self) -> None:
+        self._taking = None
+        self._turn.give_back()
+        self._hooks.wake()
 
     async def _take(self, host: RaftHost) -> None:
-        index = host.applied_index  # the applier is exactly there when `write` has its turn
+        index = host.applied_index  # the applier is exactly there when `begin` has its turn
         if index < self._log.storage.first_index():
             return
         name = snapshots.new_name(index)
-        with closing(SnapshotWriter(self._log.folder, name)) as writer:
-
-            def write() -> None:
-                writer.add(self._applier.sessions.snapshot())
-
+        async with closed_in_thread() as opened:
+            writing = _Writing(self._applier.sessions, self._log, name, opened)
             try:
-                await self._applier.lend(write, vital=False)
+                await self._applier.lend(writing.begin, vital=False)
+                await in_thread(writing.finish)
             except DiskError:
                 raise
             except Exception as error:
@@ -139,7 +193,29 @@ class Compaction:
                 # All nodes would fail alike. The log still holds everything, so they go on.
                 logger.exception("node %d: snapshot() failed, so the log keeps growing", host.id)
                 return
-            await in_thread(writer.finish)
-        self._interval = max(self._snapshot_bytes, writer.size)
+        self.failure = None
+        self._interval = max(self._least, writing.size)
         self._taken = _Taken(index, name)
-        logger.info("node %d: wrote %s, %d bytes", host.id, name, writer.size)
+        logger.info("node %d: wrote %s, %d bytes", host.id, name, writing.size)
+
+
+class _Writing:
+    """A snapshot's file. Both steps run in threads, and only the first needs the object."""
+
+    _writer: SnapshotWriter
+
+    def __init__(self, sessions: Sessions, log: Log, name: str, opened: ExitStack) -> None:
+        self._sessions = sessions
+        self._open = partial(snapshots.writer_in, log.folder, name, opened)
+        self.size = 0
+
+    def begin(self) -> None:
+        self._writer = self._open()
+        self._parts = self._sessions.snapshot()
+        if not self._parts.is_copy:
+            self._writer.add(self._parts)
+
+    def finish(self) -> None:
+        self._writer.add(self._parts)
+        self._writer.finish()
+        self.size = self._writer.size

@@ -8,45 +8,64 @@ from __future__ import annotations
 
 import asyncio
 import math
+from collections.abc import Callable
 from contextlib import ExitStack, closing, suppress
 from functools import partial
 from pathlib import Path
-from random import Random
 
 from msgspec import DecodeError
 
 from impl.host import RaftHost, events
 from impl.raft import Config, LostLog, MessageError, ProposalRefused, Role, UsageError
-from impl.raft.messages import AppendEntries, Message, Proposal
+from impl.raft.messages import AppendEntries, AppendReply, Message, Proposal
 from impl.runtime.disk.log import Log
 from impl.runtime.disk.writer import Writer
-from impl.runtime.errors import REPLACE_IT, DiskError, Diverged, ReplicaError, Stopped, WrongFolder
+from impl.runtime.errors import (
+    REPLACE_IT,
+    DiskError,
+    Diverged,
+    ReplicaError,
+    Stopped,
+    WrongFolder,
+    described,
+)
 from impl.runtime.machine.applier import Applier
 from impl.runtime.machine.digests import Mark
-from impl.runtime.machine.sessions import Sessions, StateMachine, decode_batch
+from impl.runtime.machine.entries import decode_batch
+from impl.runtime.machine.sessions import Sessions, StateMachine
 from impl.runtime.network import frames
 from impl.runtime.network.admission import Admission
 from impl.runtime.network.connection import BadPeer
-from impl.runtime.network.peers import Peers
+from impl.runtime.network.peers import Handlers, Peers
 from impl.runtime.replica.commands import Commands
-from impl.runtime.replica.compaction import Compaction
+from impl.runtime.replica.compaction import Compaction, Hooks
 from impl.runtime.replica.comparison import Comparison
+from impl.runtime.replica.hearing import Hearing
+from impl.runtime.replica.losses import Losses
 from impl.runtime.replica.outbox import Outbox
-from impl.runtime.replica.reads import Reads
+from impl.runtime.replica.reads import Kind, Reads
 from impl.runtime.replica.recording import Recording
+from impl.runtime.replica.requests import Requests
 from impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS, Settings
 from impl.runtime.replica.transfers import Transfers
+from impl.runtime.replica.turns import Turn, Turns
 from impl.runtime.replica.verdicts import write_verdict
 from impl.runtime.replica.versions import Versions
 from impl.runtime.roster import Roster
-from impl.runtime.tasks import Tasks, in_thread, logger
+from impl.runtime.system.present import system
+from impl.runtime.tasks import Tasks, logger
 
 _MAX_UNAPPLIED = 256 << 20
 """Bytes. A node whose object is further behind takes no more entries or proposals from others."""
+_LEASE_UNITS = 1000
+"""In a second. Ticks would not do for the lease's clock: nodes may differ in their length."""
 
 
 class Driver:
-    """One life of a node. At its end, it closes what is in `opened`."""
+    """One life of a node. At its end, it closes what is in `opened`.
+
+    `describe` gives what the node tells a stranger of its status.
+    """
 
     def __init__(
         self,
@@ -55,12 +74,14 @@ class Driver:
         log: Log,
         verdict: Mark | None,
         opened: ExitStack,
+        describe: Callable[[], bytes],
     ) -> None:
         roster = log.roster
         assert roster is not None, "the log is open"
         self.id = settings.id
         self.settings = settings
         self.log = log
+        self.now = system().monotonic
         self.error: BaseException | None = None
         self.ending: asyncio.Task[None] | None = None
         """None while the node runs."""
@@ -68,40 +89,49 @@ class Driver:
         self._opened = opened
         self._loop = asyncio.get_running_loop()
         self._is_awake = False
+        self._has_trouble = False
         self._leader: int | None = None
         self._term = 0
+        self._stored_at_start = log.storage.last_index()
+        self.tasks = Tasks(self.stop)
+        sessions = Sessions(machine, self.id, roster.life, self._answer, verdict, settings.skip)
+        self.applier = Applier(sessions, self.tasks, self.wake, settings.on_apply)
+        self._prepare_host(roster)
+        self._prepare_network(roster, describe)
+        self._prepare_calls(roster)
+        self.writer = Writer(log, partial(self._work, written=True), self.stop)
+
+    def _prepare_host(self, roster: Roster) -> None:
+        settings = self.settings
         self._recording = None
         if settings.record is not None:
-            self._recording = opened.enter_context(
-                closing(Recording(Path(settings.record), roster))
-            )
-
-        tasks = self.tasks = Tasks(self.stop)
-        sessions = Sessions(machine, self.id, roster.life, self._answer, verdict)
-        self.applier = Applier(sessions, tasks, self.wake, settings.on_apply)
+            recording = Recording(Path(settings.record), roster)
+            self._recording = self._opened.enter_context(closing(recording))
+        self._turn = Turn(self._ask_leader)
+        self._turns = Turns(settings.election_timeout, self._send_new)
+        hooks = Hooks(self.wake, self._restored, self._handle, self._is_awaited, self._confirms)
         self.compaction = Compaction(
-            log, self.applier, tasks, settings.snapshot_bytes, self.wake, self._restored
+            self.log, self.applier, self.tasks, self._turn, settings.snapshot_bytes, hooks
         )
-
-        ticks = (ELECTION_TICKS, HEARTBEAT_TICKS)
-        config = Config(self.id, roster.founders, *ticks, dynamic_members=True)
+        lease = settings.lease
+        config = Config(
+            self.id,
+            roster.founders,
+            ELECTION_TICKS,
+            HEARTBEAT_TICKS,
+            dynamic_members=True,
+            lease_ticks=0 if lease is None else int(lease.seconds * _LEASE_UNITS),
+            max_drift=0 if lease is None else lease.max_drift,
+        )
+        self._uptime = None if lease is None else system().uptime
         tracer = None if self._recording is None else self._recording.tracer
-        self.host = RaftHost(config, Random().randrange, lambda: self.compaction, tracer, disk=log)
+        random = system().random.randrange
+        self.host = RaftHost(config, random, lambda: self.compaction, tracer, disk=self.log)
         assert self.host.node is not None, "a new host is up"
         self.node = self.host.node
         """For reading only. Every change goes through the host."""
 
-        self._prepare_network(roster)
-        self.comparison = Comparison(
-            self.node, roster.life, sessions, self.peers.send, self.compaction.demand
-        )
-        self.versions = Versions(self.node, sessions, self.peers.problem)
-        limits = (roster.life, settings.max_pending, settings.election_timeout)
-        self.commands = Commands(self.comparison, self.versions, self.id, *limits)
-        self.reads = Reads(self.applier, self.comparison, *limits)
-        self._writer = Writer(log, partial(self._work, written=True), self.stop)
-
-    def _prepare_network(self, roster: Roster) -> None:
+    def _prepare_network(self, roster: Roster, describe: Callable[[], bytes]) -> None:
         dialing = self.settings.dialing
         place = str(self.settings.folder)
         self.admission = Admission(roster, self.node, place, self._roster_changed, self._meet)
@@ -110,26 +140,36 @@ class Driver:
             self.log,
             self.tasks,
             dialing.patience,
-            dial=lambda peer: self.peers.dial(peer, for_snapshot=True),
+            dial=lambda peer: self.peers.dial_for_snapshot(peer),  # noqa: PLW0108  # made below
             report=self._happen,
             deliver=self._deliver,
         )
-        self.peers: Peers = Peers(
-            dialing,
-            self.admission,
-            self.tasks,
-            self.receive,
-            self._transfers.receive,
-            self._connected,
-        )
+        receive_snapshot = self._transfers.receive
+        handlers = Handlers(self.receive, receive_snapshot, self._connected, self.trouble, describe)
+        self.peers: Peers = Peers(dialing, self.admission, self.tasks, handlers)
+        self.hearing = Hearing(self.node, self.peers, self._deliver_again)
         self._outbox = Outbox(self.peers, self._transfers)
+
+    def _prepare_calls(self, roster: Roster) -> None:
+        node = self.node
+        sessions = self.applier.sessions
+        election_timeout = self.settings.election_timeout
+        limits = (self.settings.max_pending, election_timeout)
+        self.comparison = Comparison(
+            node, roster.life, sessions, self.peers.send, self.compaction.demand
+        )
+        self.versions = Versions(node, sessions, self.admission.met, self.peers.problem)
+        self.commands = Commands(self.comparison, self.versions, self.id, roster.life, *limits)
+        self.reads = Reads(self.applier, self.comparison, roster, *limits)
+        self._losses = Losses(node, roster.life, self.commands, self.applier, self._ask_leader)
+        self._requests = Requests(node, election_timeout, self._happen, self.hearing.problem)
 
     # --- Start and end
 
     async def start(self) -> None:
         """Restore the snapshot, greet the peers, and start the clock."""
         self.wake()
-        await self.reads.add(lambda _: None, math.inf, stale=True)
+        await self.reads.add(lambda _: None, math.inf, Kind.AT_ONCE)
         addresses = self.settings.dialing.addresses
         if addresses:
             await self.peers.start(self.settings.listen or addresses[self.id], addresses)
@@ -147,7 +187,7 @@ class Driver:
         self.ending = self._loop.create_task(self._release())
         if error is not None:
             unexpected = None if isinstance(error, ReplicaError) else error
-            logger.critical("node %d stops: %s", self.id, error, exc_info=unexpected)
+            logger.critical("node %d stops: %s", self.id, described(error), exc_info=unexpected)
         self.commands.expire(math.inf, self._stopped())
         self.reads.expire(math.inf, self._stopped())
 
@@ -155,16 +195,16 @@ class Driver:
         try:
             self.peers.close()
             await self.tasks.close()
-            await self._writer.close()
-            if self.error is None:
-                with suppress(DiskError):
-                    self.log.trim()
-            elif (verdict := self.comparison.verdict) is not None:
-                with suppress(DiskError):  # the peers then tell it again at the next start
-                    await in_thread(partial(write_verdict, self.log.folder, verdict))
-            self._opened.close()
+            await self.writer.close(self._close_files)
         finally:
             self.ended.set()
+
+    def _close_files(self) -> None:
+        with self._opened, suppress(DiskError):  # the peers tell a lost verdict again
+            if self.error is None:
+                self.log.trim()
+            elif self.comparison.verdict is not None:
+                write_verdict(self.log.folder, self.comparison.verdict)
 
     def check_running(self) -> None:
         """Raise Stopped if the node has stopped."""
@@ -172,10 +212,15 @@ class Driver:
             raise self._stopped()
 
     def _stopped(self) -> Stopped:
-        how = "is closed" if self.error is None else f"has stopped: {self.error}"
+        how = "is closed" if self.error is None else f"has stopped: {described(self.error)}"
         stopped = Stopped(f"node {self.id} {how}")
         stopped.__cause__ = self.error
         return stopped
+
+    def trouble(self) -> str:
+        """Why this node is of no use to its peers, although it runs; empty if it is."""
+        is_hung = self.writer.busy_for() > 2 * max(self.settings.election_timeout, 1)
+        return "its disk does not finish a write" if is_hung else ""
 
     def obstacle(self) -> str:
         """Why calls may get no answer."""
@@ -185,8 +230,10 @@ class Driver:
         leader = "knows no leader" if node.leader is None else f"has node {node.leader} as leader"
         facts = [f"node {self.id} {leader}"]
         for peer in node.members.nodes:
-            if peer != self.id and (problem := self.peers.problem(peer)):
+            if problem := self.hearing.problem(peer):
                 facts.append(f"cannot reach node {peer} ({problem})")
+        if trouble := self.trouble():
+            facts.append(trouble)
         if waiting := self.comparison.obstacle():
             facts.append(waiting)
         return ", and ".join(facts)
@@ -196,6 +243,7 @@ class Driver:
     async def _keep_time(self) -> None:
         tick = self.settings.election_timeout / ELECTION_TICKS
         due = self._loop.time() + tick
+        ticks = 0
         while True:
             await asyncio.sleep(due - self._loop.time())
             # A busy node makes up for late ticks, but only for a few: after a pause, it should
@@ -204,13 +252,24 @@ class Driver:
             due = max(due, now - HEARTBEAT_TICKS * tick)
             while due <= now:
                 due += tick
+                ticks += 1
+                if ticks % HEARTBEAT_TICKS == 0:
+                    self._beat()
                 self._happen(events.Tick(self.id))
-            if self.node.role is not Role.LEADER:  # a leader's batches are in its own log
-                self.commands.notice_loss()
+            self._losses.tick()
             self.commands.tick(self.obstacle)
             self.reads.tick(self.obstacle)
             self.peers.want(self.node.members.nodes)
             self._tick_comparison()
+
+    def _beat(self) -> None:
+        self.hearing.beat()
+        trouble = self.trouble()
+        if not trouble:  # else its turn lapses
+            self._turn.beat()
+        elif not self._has_trouble:
+            logger.warning("node %d: %s", self.id, trouble)
+        self._has_trouble = bool(trouble)
 
     def _tick_comparison(self) -> None:
         if self.ending is not None:
@@ -220,34 +279,65 @@ class Driver:
         except Diverged as error:  # as the error of a task, it would stop the node one turn later
             self.stop(error)
 
+    def _handle(self, event: events.Event) -> list[Message]:
+        if self._uptime is not None:
+            event.now = self._uptime() * _LEASE_UNITS
+        return self.host.handle(event)
+
     def _happen(self, event: events.Event) -> None:
         if self.ending is not None:
             return
         try:
-            self.host.handle(event)
+            self._handle(event)
         except (MessageError, ProposalRefused, UsageError):
             raise  # these leave the node unchanged
         except Exception as error:
             self.stop(error)
         self.wake()
 
+    def send(self, node: int, frame: frames.Frame) -> None:
+        """Send a frame to any node, also to this one."""
+        if node == self.id:
+            self.receive(node, frame)
+        else:
+            self.peers.send(node, frame)
+
+    def _ask_leader(self, frame: frames.Inquiry | frames.AskTurn) -> bool:
+        """False if the leader is of the first release. If there is none, the frame is lost."""
+        leader = self.node.leader
+        if leader is None:
+            return True
+        self._send_new(leader, frame)
+        return leader not in self.admission.met or not self.admission.met[leader].is_first_release
+
+    def _send_new(self, node: int, frame: frames.Frame) -> None:
+        """Send a frame that the first release does not know."""
+        if node == self.id or not self.peers.is_first_release(node):
+            self.send(node, frame)
+
     def receive(self, peer: int, frame: frames.Frame) -> None:
         """Handle a frame of an accepted peer. Raises BadPeer."""
         message = frames.to_message(frame, peer, self.id)
         if message is not None:
             self._deliver(message)
-        elif isinstance(frame, frames.Report):
+            return
+        self.wake()
+        node = self.node
+        if isinstance(frame, frames.Report):
             self.comparison.receive(peer, frame)
-            self.wake()
-        elif isinstance(frame, frames.Change):
-            if self.node.log.configurations.index <= frame.seen_index:
-                with suppress(ProposalRefused, UsageError):  # the caller asks again
-                    self._happen(events.ChangeMembers(self.id, frame.voters, frame.learners))
-        elif isinstance(frame, frames.HandOver):
-            if frame.term == self.node.current_term and self.node.transfer_target is None:
-                with suppress(ProposalRefused, UsageError):
-                    self._happen(events.Transfer(self.id, frame.target))
-        elif isinstance(frame, frames.LogLost) and peer == self.node.leader:
+        elif isinstance(frame, frames.Change | frames.HandOver):
+            self._requests.receive(frame)
+        elif isinstance(frame, frames.Inquiry):
+            if node.role is Role.LEADER:
+                receipt = frames.Receipt(frame.number, node.current_term, node.log.last_index)
+                self._send_new(peer, receipt)
+        elif isinstance(frame, frames.Receipt):
+            self._losses.receive(frame)
+        elif isinstance(frame, frames.AskTurn):
+            self._turns.receive(peer, frame)
+        elif isinstance(frame, frames.GiveTurn):
+            self._turn.receive()
+        elif isinstance(frame, frames.LogLost) and peer == node.leader:
             lost = "lacks entries that this node had acknowledged, as an old copy would"
             self.stop(WrongFolder(f"{self.settings.folder} {lost}; {REPLACE_IT}"))
         else:
@@ -263,11 +353,17 @@ class Driver:
                 for entry in message.commands:
                     decode_batch(entry)  # in the log, an invalid one would stop every node
             self._happen(events.Deliver(self.id, message))
+            if type(message) is AppendEntries or type(message) is AppendReply:
+                self.hearing.fresh[message.sender] = message
         except LostLog as error:
             logger.error("node %d: %s", self.id, error)
             self.peers.send(message.sender, frames.LogLost())
         except (MessageError, DecodeError, RecursionError) as error:
             raise BadPeer(f"node {message.sender} sent an invalid message: {error}") from error
+
+    def _deliver_again(self, message: Message) -> None:
+        with suppress(BadPeer):
+            self._deliver(message)
 
     def _roster_changed(self) -> None:
         self.peers.announce()
@@ -275,12 +371,14 @@ class Driver:
 
     def _meet(self, roster: Roster) -> None:
         self.comparison.meet(roster)
-        self.versions.meet(roster)
         self.wake()
 
     def _connected(self, peer: int) -> None:
         if self.ending is None:
             self.comparison.connected(peer)
+
+    def _confirms(self, index: int) -> bool:
+        return self.comparison.confirms(index)
 
     def _answer(self, number: int, results: list[object]) -> None:
         self.commands.answer(number, results)
@@ -309,9 +407,13 @@ class Driver:
             if written:
                 self._finish_write()
             self._notice_leader()
+            if self._requests.trials:
+                self._requests.proceed()
             if self.host.writing is None:
-                self.compaction.proceed(self.host, self._is_awaited, self.comparison.confirms)
+                self.compaction.proceed(self.host)
                 self._write()  # first alone: results must not wait for the disk of later commands
+                if self.reads.early is not None:
+                    self._notice_catching_up()
                 self.applier.run()
                 self._pass_calls()
             else:
@@ -325,6 +427,11 @@ class Driver:
             self.stop(error)
             if not isinstance(error, Exception):
                 raise
+
+    def _notice_catching_up(self) -> None:
+        """Until then, a stale read could show less than one in an earlier life."""
+        if self.host.applied_index >= min(self._stored_at_start, self.node.log.last_index):
+            self.reads.catch_up()
 
     def _compare(self) -> None:
         tally = self.comparison.tally
@@ -345,9 +452,9 @@ class Driver:
                 log.write(self.admission.roster)  # durable before anything that rests on a new peer
             if not host.has_work() and not log.unsynced:
                 return
-            self._send(host.handle(events.BeginWrite(self.id)))
+            self._send(self._handle(events.BeginWrite(self.id)))
             if host.must_sync():
-                self._writer.flush()
+                self.writer.flush()
             else:
                 self._finish_write()
 
@@ -355,7 +462,7 @@ class Driver:
         host = self.host
         assert host.writing is not None, "a write has begun"
         committed = host.writing.committed
-        self._send(host.handle(events.FinishWrite(self.id)))
+        self._send(self._handle(events.FinishWrite(self.id)))
         if committed is not None:
             host.completed.clear()
             for entry in committed.commands:
@@ -371,12 +478,14 @@ class Driver:
     def _pass_calls(self) -> None:
         commands = self.commands
         reads = self.reads
-        is_due = commands.waiting or reads.waiting or commands.must_repeat or reads.must_repeat
-        if not is_due or not self.reaches_leader():
+        self._losses.proceed()
+        has_commands = commands.waiting or commands.repeat_from is not None
+        if not (has_commands or reads.waiting or reads.must_repeat) or not self.reaches_leader():
             return
         with suppress(ProposalRefused):  # the calls stay due
-            reads.ask(lambda context: self.host.handle(events.Read(self.id, context)))
-            commands.propose(lambda entry: self.host.handle(events.Propose(self.id, entry)))
+            reads.ask(lambda context: self._handle(events.Read(self.id, context)))
+            if not self._losses.blocks:
+                commands.propose(lambda entry: self._handle(events.Propose(self.id, entry)))
         self._write()
         if self.host.writing is None:  # a lone node has confirmed its reads already
             self.applier.run()
@@ -390,7 +499,7 @@ class Driver:
 
     def _is_awaited(self, index: int) -> bool:
         behind = [p.id for p in self.node.followers if p.match_index < index]
-        return not all(map(self.peers.problem, behind))
+        return not all(map(self.hearing.problem, behind))
 
     def _notice_leader(self) -> None:
         leader = self.node.leader
@@ -399,7 +508,9 @@ class Driver:
             return
         self._leader = leader
         self._term = term
-        self.commands.must_repeat = self.reads.must_repeat = True
+        self.reads.must_repeat = True
+        self._losses.leader_changed()
+        self._requests.leader_changed()
         logger.info("node %d: the leader of term %d is %s", self.id, term, leader or "unknown")
         if self.settings.on_leader_change is not None:
             self._loop.call_soon(self.settings.on_leader_change, leader)

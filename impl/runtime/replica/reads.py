@@ -9,14 +9,27 @@ import asyncio
 from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass
+from enum import Enum, auto
 from functools import partial
-from time import monotonic
 from typing import Any
 
 from impl.runtime.errors import NotApplied, Overloaded
 from impl.runtime.machine.applier import Applier, Steps
 from impl.runtime.machine.long_work import LongWork
 from impl.runtime.replica.comparison import Comparison
+from impl.runtime.roster import Roster
+from impl.runtime.system.present import system
+
+
+class Kind(Enum):
+    """When a query runs, and when its answer is given out."""
+
+    LINEARIZABLE = auto()
+    WAITING = auto()
+    """Linearizable, and then again after each change, until the answer is true."""
+    STALE = auto()
+    """As soon as the node has applied all that it had stored at its start."""
+    AT_ONCE = auto()
 
 
 @dataclass(slots=True, eq=False)
@@ -24,7 +37,7 @@ class _Read:
     query: Callable[[Any], object]
     result: asyncio.Future[Any]
     deadline: float
-    stale: bool
+    kind: Kind
     index: int = 0
     """That of the state which the query saw."""
     value: object = None
@@ -35,16 +48,26 @@ class Reads:
     """Asks for confirmation, and asks again after `patience` seconds (duty 6)."""
 
     def __init__(
-        self, applier: Applier, comparison: Comparison, life: int, max_pending: int, patience: float
+        self,
+        applier: Applier,
+        comparison: Comparison,
+        roster: Roster,
+        max_pending: int,
+        patience: float,
     ) -> None:
+        self.early: list[_Read] | None = []
+        """The stale reads that wait for `catch_up`; None afterwards."""
+        self.watching: dict[_Read, None] = {}
         self.waiting: list[_Read] = []
         self.held: deque[_Read] = deque()
         self._applier = applier
         self._comparison = comparison
-        self._life = life
+        self._life = roster.life
+        self._has_lease = roster.lease is not None
+        self._now = system().monotonic
         self._max_pending = max_pending
         self._patience = patience
-        self._pending: set[_Read] = set()
+        self._pending: dict[_Read, None] = {}
         self._rounds: dict[int, list[_Read]] = {}
         self._next = 0
         self._asked_at = 0.0
@@ -54,29 +77,38 @@ class Reads:
         return len(self._pending)
 
     def add(
-        self, query: Callable[[Any], object], timeout: float, stale: bool
+        self, query: Callable[[Any], object], timeout: float, kind: Kind
     ) -> asyncio.Future[Any]:
         """Accept a read. Returns its future result."""
         if len(self) >= self._max_pending:
             raise Overloaded(f"{len(self)} reads wait at this node; start fewer at once")
         result = asyncio.get_running_loop().create_future()
-        read = _Read(query, result, monotonic() + timeout, stale)
-        self._pending.add(read)
-        if stale:
-            self._applier.then(partial(self._run, read))
-        else:
+        read = _Read(query, result, self._now() + timeout, kind)
+        self._pending[read] = None
+        if kind is Kind.LINEARIZABLE or kind is Kind.WAITING:
             self.waiting.append(read)
+        elif kind is Kind.STALE and self.early is not None:
+            self.early.append(read)
+        else:
+            self._applier.then(partial(self._run, read))
         return read.result
+
+    def catch_up(self) -> None:
+        """The applier has all that the node may have shown in an earlier life."""
+        for read in self.early or ():
+            self._applier.then(partial(self._run, read))
+        self.early = None
 
     def ask(self, ask: Callable[[bytes], object]) -> None:
         """Begin a round if one is due. A read never joins a round that began before it."""
         if self.waiting or (self.must_repeat and self._rounds):
             ask(b"%d.%d" % (self._life, self._next))
-            self._comparison.confirms(self._applier.applied_index)  # to ask in the same round trip
+            if not self._has_lease:  # to ask for the digests in the same round trip
+                self._comparison.confirms(self._applier.applied_index)
             self._rounds[self._next] = self.waiting
             self.waiting = []
             self._next += 1
-            self._asked_at = monotonic()
+            self._asked_at = self._now()
         self.must_repeat = False
 
     def confirm(self, context: bytes) -> None:
@@ -90,21 +122,42 @@ class Reads:
 
     def _run(self, read: _Read) -> Steps:
         if read.result.done():
-            self._pending.discard(read)
+            self._pending.pop(read, None)
             return
         read.index = self._applier.applied_index
-        read.error = None
-        try:
-            value = read.query(self._applier.sessions.machine)
-            if type(value) is LongWork:
-                yield value
-                value = value.result()
-            read.value = value
-        except StopIteration:  # a future cannot hold it
-            read.error = RuntimeError("the query raised StopIteration")
-        except Exception as error:
-            read.error = error
-        if read.stale or self._comparison.confirms(read.index):
+        if self._has_lease:  # waiting for the peers would cost the round trip that it saves
+            read.index = self._comparison.doubted_index()
+        is_answered = self._ask_object(read)
+        if type(read.value) is LongWork:
+            yield read.value
+            _record(read, read.value.result)
+        if is_answered:
+            self._hand_out(read)
+        else:
+            self.watching[read] = None
+            self._applier.watch = self._notice_change
+
+    def _ask_object(self, read: _Read) -> bool:
+        """Run the query. False if the call must wait for a change."""
+        machine = self._applier.sessions.machine
+        if read.kind is Kind.WAITING:
+            _record(read, partial(_true_answer, read.query, machine))
+            return read.value is not None or read.error is not None
+        _record(read, partial(read.query, machine))
+        return True
+
+    def _notice_change(self, index: int) -> None:
+        for read in list(self.watching):
+            if read.result.done() or self._ask_object(read):
+                del self.watching[read]
+                read.index = index
+                self._hand_out(read)
+        if not self.watching:
+            self._applier.watch = None
+
+    def _hand_out(self, read: _Read) -> None:
+        is_checked = read.kind is Kind.LINEARIZABLE or read.kind is Kind.WAITING
+        if not is_checked or self._comparison.confirms(read.index):
             self._deliver(read)
         else:
             self.held.append(read)
@@ -120,7 +173,7 @@ class Reads:
             self._applier.then(partial(self._run, self.held.popleft()))
 
     def _deliver(self, read: _Read) -> None:
-        self._pending.discard(read)
+        self._pending.pop(read, None)
         if read.result.done():  # it may have timed out meanwhile
             return
         if read.error is None:
@@ -130,7 +183,7 @@ class Reads:
 
     def tick(self, obstacle: Callable[[], str]) -> None:
         """Notice lost rounds and timeouts."""
-        now = monotonic()
+        now = self._now()
         if self._rounds and now > self._asked_at + self._patience:
             self.must_repeat = True
         if any(read.deadline <= now or read.result.done() for read in self._pending):
@@ -140,12 +193,40 @@ class Reads:
         """End the reads whose deadline has come, and forget those that were cancelled."""
         for read in self._pending:
             if read.deadline <= now and not read.result.done():
-                error = type(reason)(str(reason))
+                error = type(reason)(f"{reason}{self._remark(read)}")
                 error.__cause__ = reason.__cause__
                 read.result.set_exception(error)
-        self._pending = {read for read in self._pending if not read.result.done()}
-        self.waiting = [read for read in self.waiting if read in self._pending]
-        self.held = deque(read for read in self.held if read in self._pending)
+        pending = self._pending = {read: None for read in self._pending if not read.result.done()}
+        self.waiting = [read for read in self.waiting if read in pending]
+        self.held = deque(read for read in self.held if read in pending)
+        self.watching = {read: None for read in self.watching if read in pending}
+        if self.early:
+            self.early = [read for read in self.early if read in pending]
         for number, reads in list(self._rounds.items()):
-            if self._pending.isdisjoint(reads):
+            if pending.keys().isdisjoint(reads):
                 del self._rounds[number]
+
+    def _remark(self, read: _Read) -> str:
+        if read in self.watching:
+            return "; the query has not become true"
+        if read.kind is Kind.STALE and self.early is not None:
+            fix = "wait for a leader, or stop the node and call ionian.salvage"
+            return f"; the node has not applied its log since its start, so {fix}"
+        return ""
+
+
+def _record(read: _Read, answer: Callable[[], object]) -> None:
+    read.value = read.error = None
+    try:
+        read.value = answer()
+    except StopIteration:  # a future cannot hold it
+        read.error = RuntimeError("the query raised StopIteration")
+    except Exception as error:
+        read.error = error
+
+
+def _true_answer(query: Callable[[Any], object], machine: object) -> object:
+    answer = query(machine)
+    if type(answer) is LongWork:
+        raise TypeError("wait_for runs its query after each command, so it cannot be LongWork")
+    return answer or None

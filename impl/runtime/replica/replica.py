@@ -7,23 +7,27 @@ from collections.abc import Callable, Mapping
 from contextlib import ExitStack
 from functools import partial
 from threading import get_ident
-from time import monotonic
 from typing import Any, Generic, Self, TypeVar, Unpack
 
+from msgspec import json
 from msgspec.structs import replace
 
-from impl.runtime.errors import NotApplied, OutcomeUnknown, Overloaded, ReplicaError, Stopped
-from impl.runtime.machine import claims, parts, values
-from impl.runtime.machine.long_work import LongWork
+from impl.runtime.checks import check_number, check_seconds
+from impl.runtime.errors import NoDescriptor, NotApplied, OutcomeUnknown, ReplicaError, Stopped
+from impl.runtime.machine import claims, entries, parts, values
+from impl.runtime.machine.long_work import LongWork, state_of
 from impl.runtime.machine.sessions import StateMachine, version_of
-from impl.runtime.replica import changes, settings
+from impl.runtime.replica import calls, changes, settings
 from impl.runtime.replica.backups import back_up, backup_path
 from impl.runtime.replica.changes import Wish
 from impl.runtime.replica.driver import Driver
 from impl.runtime.replica.opening import open_log
+from impl.runtime.replica.reads import Kind
+from impl.runtime.replica.serving import ClientPort
 from impl.runtime.replica.settings import AnyPath, Options, Settings
 from impl.runtime.replica.status import Status, status_of
 from impl.runtime.replica.verdicts import read_verdict
+from impl.runtime.system.present import system
 from impl.runtime.tasks import in_thread
 
 M = TypeVar("M", bound=StateMachine)
@@ -60,10 +64,10 @@ class Replica(Generic[M]):
         self._settings = Settings(id, members, folder, **options)
         self._machine = machine
         self._version = version_of(machine)
+        self._codec = values.codec_of(machine)
         self._driver: Driver | None = None
         self._thread: int | None = None
         self._is_closing = False
-        self._last_index_at_start = 0
 
     async def __aenter__(self) -> Self:
         await self.start()
@@ -98,15 +102,17 @@ class Replica(Generic[M]):
         try:
             log = await open_log(self._settings, self._version, opened)
             verdict = await in_thread(partial(read_verdict, log.folder))
-            self._last_index_at_start = log.storage.last_index()
-            driver = self._driver = Driver(self._machine, self._settings, log, verdict, opened)
+            driver = Driver(self._machine, self._settings, log, verdict, opened, self._describe)
+            self._driver = driver
         except BaseException:
-            opened.close()
+            await in_thread(opened.close)
             raise
         try:
             if self._is_closing:
                 raise Stopped(f"node {driver.id} is closed")
             await driver.start()
+            if self._settings.clients is not None:
+                await ClientPort(driver).start(self._settings.clients)
         except BaseException:
             driver.stop()
             driver.peers.close()
@@ -115,10 +121,13 @@ class Replica(Generic[M]):
                 raise driver.error from driver.error.__cause__
             raise
 
+    def _describe(self) -> bytes:
+        return json.encode(self.status())
+
     def _try_snapshot(self) -> None:
         """A state that cannot be stored should fail now, and not after days."""
         try:
-            for _ in parts.split(self._machine.snapshot()):
+            for _ in parts.split(state_of(self._machine.snapshot()), self._codec):
                 pass
         except TypeError as error:
             raise TypeError(f"{type(self._machine).__name__}.snapshot(): {error}") from error
@@ -158,43 +167,22 @@ class Replica(Generic[M]):
             OutcomeUnknown: It was proposed, but no result came in time.
             CommandFailed: `apply` raised an exception.
             ResultLost: It was applied, but the result is not known here.
-            TypeError, ValueError: It is no plain value, or larger than 4 MiB, or this node's object
-                lacks the version.
+            TypeError, ValueError: It is neither plain nor of a declared type, or larger than
+                4 MiB, or this node's object lacks the version.
         """
         driver = self._running()
-        data = values.encode(command)
         seconds = self._seconds(timeout)
-        if version == 1:
-            result = driver.commands.add(data, seconds, 1)
-        else:
-            result = self._submit_versioned(driver, data, seconds, version)
-        driver.wake()
-        return await result
-
-    def _submit_versioned(
-        self, driver: Driver, command: bytes, seconds: float, version: int
-    ) -> asyncio.Future[Any]:
-        settings.check_number("version", version)
-        if version > self._version:
-            has = f"{type(self._machine).__name__}.apply_version is {self._version}"
-            raise ValueError(f"the command has version {version}, but {has}; raise that first")
-        result = driver.commands.add(command, seconds, version)
-        if version <= driver.versions.admitted():
-            return result
-
-        def decide(_: M) -> None:
-            driver.versions.decide(version, result)
-            driver.wake()
-
         try:
-            # In a read, this node knows of all members that were added anywhere.
-            reading = driver.reads.add(decide, seconds, stale=False)
-        except Overloaded:
-            result.cancel()
-            raise
-        # If the read fails, the command fails for the same reason. So its error is only fetched.
-        result.add_done_callback(lambda _: reading.cancel() or reading.exception())
-        return result
+            data = values.encode(command)
+        except values.UndeclaredType:
+            data = self._codec.encode(command)
+        else:
+            if version == 1:
+                result = driver.commands.add(entries.check_size(data), seconds, entries.UNVERSIONED)
+                driver.wake()
+                return await result
+        check_number("version", version)
+        return await calls.submit(driver, entries.check_size(data), seconds, version)
 
     async def read(
         self,
@@ -206,12 +194,28 @@ class Replica(Generic[M]):
         """Call `query` with the object, which has every command that was acknowledged anywhere.
 
         The query must change nothing, and should copy what later commands may change.
-        With `stale`, no other node is asked, and the object may be behind by any amount.
+        With `stale`, no other node is asked, and the object may be behind by any amount. But it
+        never goes back, so after a start the call waits until the node has applied its log.
         """
+        answer: T = await self._ask(query, timeout, Kind.STALE if stale else Kind.LINEARIZABLE)
+        return answer
+
+    async def wait_for(self, query: Callable[[M], T | None], *, timeout: float | None = None) -> T:
+        """Return the first answer of `query` that is true. Raises NotApplied at the timeout.
+
+        The query runs as in `read`, and then after each command, so it misses no change. Only a
+        node that catches up by a snapshot does not see the states within that.
+        """
+        answer: T = await self._ask(query, timeout, Kind.WAITING)
+        return answer
+
+    def _ask(
+        self, query: Callable[[M], object], timeout: float | None, kind: Kind
+    ) -> asyncio.Future[Any]:
         driver = self._running()
-        result: asyncio.Future[T] = driver.reads.add(query, self._seconds(timeout), stale)
+        result = driver.reads.add(query, self._seconds(timeout), kind)
         driver.wake()
-        return await result
+        return result
 
     async def backup(
         self, file: AnyPath, *, timeout: float | None = None, stale: bool = False
@@ -219,8 +223,7 @@ class Replica(Generic[M]):
         """Write the state that a `read` would see to a file, for `from_backup`."""
         driver = self._running()
         path = backup_path(file, driver.log.folder.path)
-        stored = min(self._last_index_at_start, driver.node.log.last_index)
-        if stale and driver.host.applied_index < stored:
+        if stale and driver.reads.early is not None:
             fix = "wait for a leader, or stop the node and call ionian.salvage"
             raise NotApplied(f"node {driver.id} has not applied its log since its start; {fix}")
         await self.read(lambda _: None, timeout=timeout, stale=stale)
@@ -247,7 +250,9 @@ class Replica(Generic[M]):
         earlier_failure = compaction.failure
 
         def has_ended() -> bool:
-            return driver.log.snapshot_index >= index or compaction.failure is not earlier_failure
+            is_put_off = isinstance(compaction.failure, NoDescriptor)
+            has_failed = compaction.failure not in (None, earlier_failure) and not is_put_off
+            return driver.log.snapshot_index >= index or has_failed
 
         compaction.demand(index)
         driver.wake()
@@ -269,12 +274,12 @@ class Replica(Generic[M]):
     async def wait_for_leader(self, *, timeout: float | None = None) -> int:
         """The id of the leader, as soon as this node is a member and reaches one."""
         driver = self._running()
-        await changes.until(driver, driver.reaches_leader, monotonic() + self._seconds(timeout))
+        await changes.until(driver, driver.reaches_leader, driver.now() + self._seconds(timeout))
         assert driver.node.leader is not None, "it was just reached"
         return driver.node.leader
 
     async def transfer_leadership(self, node: int, *, timeout: float | None = None) -> None:
-        """Make a voter the leader."""
+        """Make a voter the leader. While it does not answer, this waits, and writes go on."""
         driver, deadline = await self._catch_up(timeout, node)
         if node not in driver.node.members.voters:
             raise ValueError(f"node {node} is not among the voters {driver.node.members.voters}")
@@ -321,13 +326,24 @@ class Replica(Generic[M]):
         self._introduce(driver, new, address, leaving=old)
         await changes.change_members(driver, Wish(voter=new, gone=old), deadline)
 
+    async def move_member(self, node: int, address: str, *, timeout: float | None = None) -> None:
+        """Tell all nodes a member's new address. This needs no leader: a majority may have moved.
+
+        Nodes that are down learn it when they are back.
+        """
+        driver = self._running()
+        check_number("a node's id", node)
+        self._check_known(driver, node)
+        self._check_address(driver, node, address)
+        await changes.move_member(driver, node, address, driver.now() + self._seconds(timeout))
+
     # --- Checks
 
     async def _catch_up(self, timeout: float | None, *nodes: int) -> tuple[Driver, float]:
         """Learn all committed changes. Returns the driver and the call's deadline."""
         for node in nodes:
-            settings.check_number("a node's id", node)
-        deadline = monotonic() + self._seconds(timeout)
+            check_number("a node's id", node)
+        deadline = system().monotonic() + self._seconds(timeout)
         await self.read(lambda _: None, timeout=timeout)
         return self._running(), deadline
 
@@ -336,24 +352,32 @@ class Replica(Generic[M]):
         if node not in members and not driver.peers.address(node):
             raise ValueError(f"node {node} was never a member; the members are {members}")
 
-    def _introduce(self, driver: Driver, node: int, address: str, leaving: int = 0) -> None:
+    def _check_address(self, driver: Driver, node: int, address: str, leaving: int = 0) -> None:
         if self._settings.members is None:
             fix = f'start it with members={{{driver.id}: "HOST:PORT"}}'
             raise ValueError(f"this node has no address; {fix}")
         self._settings.dialing.endpoints.parse(address)
-        roster = driver.admission.roster
         for member in driver.host.applied_members.nodes:
-            is_there = address in (driver.peers.address(member), roster.addresses.get(member))
-            if is_there and member not in (node, leaving):
+            if member not in (node, leaving) and address == driver.peers.address(member):
                 raise ValueError(f"{address} is the address of node {member}; choose another one")
-            if member == node and node in roster.folders and not is_there:
-                raise ValueError(f"node {node} is a member at another address; choose a new id")
-        driver.admission.update(replace(roster, addresses=roster.addresses | {node: address}))
+
+    def _introduce(self, driver: Driver, node: int, address: str, leaving: int = 0) -> None:
+        self._check_address(driver, node, address, leaving)
+        roster = driver.admission.roster
+        dialed = roster.address(node)
+        has_started = node in driver.host.applied_members.nodes and node in roster.folders
+        if has_started and address not in (dialed, roster.addresses.get(node)):
+            fix = f"choose a new id, or call move_member({node}, {address!r})"
+            raise ValueError(f"node {node} is a member at another address; {fix}")
+        roster = replace(roster, addresses=roster.addresses | {node: address})
+        if dialed not in ("", address) and driver.hearing.problem(node):
+            roster = roster.moved(node, address, system().microseconds())
+        driver.admission.update(roster)
 
     def _seconds(self, timeout: float | None) -> float:
         if timeout is None:
             return self._settings.timeout
-        return settings.check_seconds("timeout", timeout)
+        return check_seconds("timeout", timeout)
 
     def _started(self) -> Driver:
         if self._driver is None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -13,19 +14,22 @@ from impl.runtime.machine import claims
 from impl.runtime.machine.sessions import Sessions, StateMachine
 from impl.runtime.replica.backups import Draft, backup_path
 from impl.runtime.replica.opening import read_folder
-from impl.runtime.replica.settings import AnyPath, check_methods
+from impl.runtime.replica.settings import AnyPath, check_methods, check_skip
 from impl.runtime.replica.verdicts import read_verdict
 
 
-def salvage(machine: StateMachine, folder: AnyPath, file: AnyPath) -> None:
+def salvage(
+    machine: StateMachine, folder: AnyPath, file: AnyPath, *, skip: Collection[str] = ()
+) -> None:
     """Apply all that a stopped node has stored to a new object, and write a backup of that.
 
     It lacks commands that never reached this node, and may hold some whose outcome was unknown.
     The folder is not changed. Raises DiskError if it is locked, damaged or has no log.
     Raises Outdated if the object's version is too low, and Diverged if the node has differed from
-    the majority and the object repeats that mistake.
+    the majority and the object repeats that mistake. `skip` is as for a replica.
     """
     check_methods(machine)
+    check_skip(skip)
     source = Path(folder)
     target = backup_path(file, source)
     if not (source / NAME).exists():
@@ -35,13 +39,14 @@ def salvage(machine: StateMachine, folder: AnyPath, file: AnyPath) -> None:
         assert log.roster is not None, "the folder has a log"
         storage = log.storage
         claims.claim(machine)
-        sessions = Sessions(machine, log.roster.node, 0, lambda *_: None, read_verdict(log.folder))
+        verdict = read_verdict(log.folder)
+        sessions = Sessions(machine, log.roster.node, 0, lambda *_: None, verdict, skip)
         snapshot = storage.snapshot()
         if snapshot is not None:
-            parts = snapshots.parts_of(source / snapshot.state.decode())
+            parts = snapshots.parts_in(log.folder, snapshot.state.decode())
             sessions.restore(parts, snapshot.last_index)
         entries = storage.entries(storage.first_index(), storage.last_index())
         for entry in map(without_members, entries.commands):
             for _ in sessions.apply_entry(entry):
                 pass
-        Draft(sessions, target, opened).writer.finish()
+        Draft(sessions, target, opened).finish()

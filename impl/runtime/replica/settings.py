@@ -5,14 +5,19 @@ from __future__ import annotations
 import difflib
 import inspect
 import math
-from collections.abc import Callable, Mapping
+import re
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
 from os import PathLike
 from typing import Any, TypeAlias, TypedDict
 
+from impl.runtime.checks import check_number, check_seconds
 from impl.runtime.machine.sessions import version_of
-from impl.runtime.network.endpoints import TLS, Endpoints
+from impl.runtime.machine.values import codec_of
+from impl.runtime.network.certificates import TLS
+from impl.runtime.network.endpoints import Endpoints
 from impl.runtime.network.peers import Dialing
+from impl.runtime.roster import Lease
 
 AnyPath: TypeAlias = str | PathLike[str]
 
@@ -37,6 +42,10 @@ class Options(TypedDict, total=False):
     on_leader_change: Callable[[int | None], object] | None
     on_apply: Callable[[Any], object] | None
     record: AnyPath | None
+    lease: Lease | None
+    clients: str | None
+    client_tls: TLS | None
+    skip: Collection[str]
 
 
 @dataclass
@@ -70,7 +79,16 @@ class Settings:
     """A query that runs after each command and each restored snapshot. An error stops the node."""
     record: AnyPath | None = None
     """A folder for traces."""
+    lease: Lease | None = None
+    """Read by leases."""
+    clients: str | None = None
+    """Where to listen for clients."""
+    client_tls: TLS | None = None
+    """For that port. Its authority must be another one than that of the members."""
+    skip: Collection[str] = ()
+    """The entries whose commands are not applied, as the error that they caused names them."""
     dialing: Dialing = field(init=False)
+    client_endpoints: Endpoints = field(init=False)
 
     def __post_init__(self) -> None:
         for name in ("id", "max_pending", "snapshot_bytes"):
@@ -88,6 +106,10 @@ class Settings:
                 check_function(name, getattr(self, name))
         endpoints = Endpoints(self.tls, self.insecure)
         self._check_members(endpoints)
+        self.client_endpoints = Endpoints(self.client_tls, self.insecure, "client_tls")
+        self._check_clients(endpoints)
+        self._check_lease()
+        check_skip(self.skip)
         pause = self.election_timeout / 5
         patience = max(5 * self.election_timeout, 5)
         self.dialing = Dialing(endpoints, dict(self.members or {}), pause, patience)
@@ -111,6 +133,37 @@ class Settings:
         if self.listen is not None:
             endpoints.parse(self.listen)
 
+    def _check_clients(self, of_members: Endpoints) -> None:
+        if self.clients is None:
+            if self.client_tls is not None:
+                raise ValueError('client_tls needs a port for clients; pass clients="HOST:PORT"')
+            return
+        self.client_endpoints.parse(self.clients)
+        ours, theirs = of_members.certificates, self.client_endpoints.certificates
+        if ours is not None and theirs is not None and ours.accepts_clients_of(theirs):
+            problem = "client_tls has the members' authority, so a client could act as a member"
+            raise ValueError(f"{problem}; give the clients an authority of their own")
+
+    def _check_lease(self) -> None:
+        lease = self.lease
+        if lease is None:
+            return
+        if not isinstance(lease, Lease):
+            raise TypeError(f"lease must be like Lease(0.8, max_drift=0.05); got {lease!r}")
+        if not 0.001 <= check_seconds("a lease", lease.seconds) < math.inf:
+            raise ValueError("a lease must be finite, and at least 0.001 seconds")
+        if not isinstance(lease.max_drift, int | float) or not 0 <= lease.max_drift < 1:
+            right = "max_drift must be from 0 to below 1, and 5 % is 0.05"
+            raise ValueError(f"{right}; got {lease.max_drift!r}")
+
+
+def check_skip(skip: object) -> None:
+    """Refuse all but some names of entries."""
+    names = skip if isinstance(skip, list | tuple | set | frozenset) else [None]
+    if not all(isinstance(name, str) and re.fullmatch(r"\d+-[0-9a-f]{8}", name) for name in names):
+        right = 'skip must be like ["137-5d2e09af"], as in the error that stopped the node'
+        raise ValueError(f"{right}; got {skip!r}")
+
 
 def check_options(options: Options) -> None:
     """Refuse an unknown keyword."""
@@ -118,19 +171,6 @@ def check_options(options: Options) -> None:
     for name in options.keys() - set(known):
         meant = difflib.get_close_matches(name, known, 1) or known
         raise TypeError(f"a replica has no option {name!r}; use {', '.join(meant)}")
-
-
-def check_number(name: str, value: object) -> None:
-    """Refuse all but a positive integer."""
-    if type(value) is not int or not 0 < value < 2**63:
-        raise ValueError(f"{name} must be a positive integer; got {value!r}")
-
-
-def check_seconds(name: str, value: object) -> float:
-    """Refuse all but a positive time."""
-    if not isinstance(value, int | float) or not value > 0:
-        raise ValueError(f"{name} must be a positive number of seconds; got {value!r}")
-    return value
 
 
 def check_function(name: str, value: object) -> None:
@@ -149,3 +189,4 @@ def check_methods(machine: object) -> None:
             raise TypeError(f"{method} is missing; a replica needs apply, snapshot and restore")
         check_function(method, getattr(machine, name))
     version_of(machine)
+    codec_of(machine)

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
+from impl.runtime.errors import described
 from impl.runtime.replica.driver import Driver
 
 
@@ -22,7 +23,7 @@ class Status:
     learners: tuple[int, ...]
     """Also new voters while they catch up."""
     unreachable: dict[int, str]
-    """The members to which there is no connection, each with the reason."""
+    """The members that do not answer, or report a disk that hangs, each with the reason."""
     last_index: int
     """Indexes count entries of the log. One entry holds many commands."""
     commit_index: int
@@ -33,7 +34,14 @@ class Status:
     pending: int
     """The commands and reads that wait here."""
     error: str | None
-    """What has stopped the node. Also a difference from other nodes that no majority decides."""
+    """What has stopped the node. While it runs: a disk that hangs, a last snapshot that failed,
+    or a difference from other nodes that no majority decides."""
+    answer_age: dict[int, float | None] = field(default_factory=dict, compare=False)
+    """The seconds since each other member last answered; None if it has not since this start."""
+    sync_age: float = field(default=0, compare=False)
+    """The seconds since the log was last synced."""
+    snapshot_age: float | None = field(default=None, compare=False)
+    """The seconds since the log was cut at a snapshot; None if it was not since this start."""
 
 
 def status_of(driver: Driver) -> Status:
@@ -41,15 +49,15 @@ def status_of(driver: Driver) -> Status:
     node = driver.node
     members = node.members.nodes
     voters = tuple(sorted(node.voters.nodes))
-    problems = {peer: driver.peers.problem(peer) for peer in members if peer != node.id}
+    problems = {peer: driver.hearing.problem(peer) for peer in members if peer != node.id}
     role = node.role.value
     if driver.ending is not None:
         role = "stopped"
     elif node.id not in voters:
         role = "learner" if node.id in members else "outsider"
-    error = driver.comparison.problem if driver.ending is None else ""
-    if driver.error is not None:
-        error = str(driver.error) or repr(driver.error)
+    now = driver.now()
+    answered_at = {peer: driver.peers.answered_at(peer) for peer in problems}
+    compacted_at = driver.compaction.compacted_at
     return Status(
         id=node.id,
         role=role,
@@ -65,5 +73,19 @@ def status_of(driver: Driver) -> Status:
         snapshot_index=driver.log.snapshot_index,
         match_index={p.id: p.match_index for p in node.followers},
         pending=len(driver.commands) + len(driver.reads),
-        error=error or None,
+        error=_error(driver) or None,
+        answer_age={peer: None if at is None else now - at for peer, at in answered_at.items()},
+        sync_age=now - driver.writer.synced_at,
+        snapshot_age=None if compacted_at is None else now - compacted_at,
     )
+
+
+def _error(driver: Driver) -> str:
+    if driver.ending is not None:
+        return "" if driver.error is None else described(driver.error)
+    problems = [driver.comparison.problem]
+    if trouble := driver.trouble():
+        problems.append(f"node {driver.id}: {trouble}")
+    if (failure := driver.compaction.failure) is not None:
+        problems.append(f"node {driver.id}: the last snapshot failed: {described(failure)}")
+    return "; ".join(filter(None, problems))

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from contextlib import closing
+from contextlib import ExitStack, closing
 from functools import partial
 from itertools import count
 
@@ -16,14 +16,21 @@ from impl.host.events import ReportSnapshot
 from impl.raft import Snapshot
 from impl.raft.messages import InstallSnapshot
 from impl.runtime.disk.log import Log
-from impl.runtime.disk.snapshots import SnapshotReader, SnapshotWriter, index_in
+from impl.runtime.disk.snapshots import (
+    SnapshotReader,
+    SnapshotWriter,
+    index_in,
+    reader_in,
+    writer_in,
+)
+from impl.runtime.errors import DamagedFile, NoDescriptor
 from impl.runtime.network.connection import BadPeer, Connection
 from impl.runtime.network.frames import Offer, Part, Stored
-from impl.runtime.tasks import Tasks, in_thread, logger
+from impl.runtime.tasks import Tasks, closed_in_thread, in_thread, logger
 
 
 class Transfers:
-    """The transfers of one node. Each step of one may take `patience` seconds."""
+    """The transfers of one node. One fails after `patience` seconds of silence."""
 
     def __init__(
         self,
@@ -43,27 +50,45 @@ class Transfers:
         self._report = report
         self._deliver = deliver
         self._sending: dict[int, asyncio.Task[None]] = {}
+        self._failing: set[int] = set()
 
     def send(self, message: InstallSnapshot) -> None:
         """Begin a transfer. It replaces an earlier one to the same follower."""
         earlier = self._sending.get(message.receiver)
         if earlier is not None:
             earlier.cancel()
-        reader = SnapshotReader(self._log.folder.path / message.snapshot.state.decode())
-        task = self._sending[message.receiver] = self._tasks.spawn(self._attempt(message, reader))
-        task.add_done_callback(lambda _: reader.close())
+        self._sending[message.receiver] = self._tasks.spawn(self._attempt(message))
 
-    async def _attempt(self, message: InstallSnapshot, reader: SnapshotReader) -> None:
+    async def _attempt(self, message: InstallSnapshot) -> None:
         peer = message.receiver
         try:
-            with closing(await self._dial(peer)) as connection:
-                await self._stream(connection, message, reader)
-        except OSError as error:
-            logger.debug("node %d: no snapshot reached node %d: %r", self._id, peer, error)
+            size = await self._send_file(message)
+        except (OSError, NoDescriptor) as error:
+            if peer not in self._failing:  # the leader tries again at each heartbeat
+                self._failing.add(peer)
+                reason = str(error) or "no answer in time"
+                logger.warning("node %d: no snapshot reached node %d: %s", self._id, peer, reason)
             self._report(ReportSnapshot(self._id, peer, delivered=False))
         else:
-            logger.info("node %d: sent node %d a snapshot of %d bytes", self._id, peer, reader.size)
+            self._failing.discard(peer)
+            logger.info("node %d: sent node %d a snapshot of %d bytes", self._id, peer, size)
             self._report(ReportSnapshot(self._id, peer, delivered=True))
+
+    async def _send_file(self, message: InstallSnapshot) -> int:
+        with closing(await self._dial(message.receiver)) as connection:
+            async with closed_in_thread() as opened:
+                reader = await in_thread(partial(self._open, message.snapshot, opened))
+                await self._stream(connection, message, reader)
+        return reader.size
+
+    def _open(self, snapshot: Snapshot, opened: ExitStack) -> SnapshotReader:
+        try:
+            reader = reader_in(self._log.folder, snapshot.state.decode())
+        except DamagedFile:
+            if self._log.snapshot_index > snapshot.last_index:
+                raise FileNotFoundError("a later snapshot has replaced it") from None
+            raise
+        return opened.enter_context(closing(reader))
 
     async def _stream(self, to: Connection, m: InstallSnapshot, reader: SnapshotReader) -> None:
         snapshot = m.snapshot
@@ -72,7 +97,7 @@ class Transfers:
         for number in count():
             data = await in_thread(lambda: next(parts, b""))
             to.send(Part(number, data))
-            await to.receive(Stored, self._patience)
+            await to.receive_slowly(Stored, self._patience)
             if not data:
                 return
 
@@ -83,15 +108,22 @@ class Transfers:
         name = snapshot.state.decode("latin-1")
         if index_in(name) != snapshot.last_index:
             raise BadPeer(f"a snapshot has the invalid name {name!a:.80}")
-        with closing(SnapshotWriter(self._log.folder, name)) as writer:
-            for number in count():
-                part = await connection.receive(Part, self._patience)
-                if part.number != number:
-                    raise BadPeer(f"expected part {number} of a snapshot, got {part.number}")
-                if not part.data:
-                    break
-                connection.send(Stored())
-                await in_thread(partial(writer.add, [part.data]))
-            await in_thread(writer.finish)
+        try:
+            async with closed_in_thread() as opened:
+                writer = await in_thread(partial(writer_in, self._log.folder, name, opened))
+                await self._store(connection, writer)
+        except NoDescriptor as error:
+            raise ConnectionError(str(error)) from error
         self._deliver(InstallSnapshot(offer.term, peer, self._id, snapshot, offer.read_round))
         connection.send(Stored())
+
+    async def _store(self, connection: Connection, writer: SnapshotWriter) -> None:
+        for number in count():
+            part = await connection.receive_slowly(Part, self._patience)
+            if part.number != number:
+                raise BadPeer(f"expected part {number} of a snapshot, got {part.number}")
+            if not part.data:
+                break
+            await in_thread(partial(writer.add, [part.data]))
+            connection.send(Stored())
+        await in_thread(writer.finish)

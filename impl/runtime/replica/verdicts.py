@@ -28,4 +28,4 @@ def read_verdict(folder: Folder) -> Mark | None:
     """The majority's digest; None if this node never differed."""
     if NAME not in folder.names():
         return None
-    return msgpack.decode(b"".join(snapshots.parts_of(folder.path / NAME)), type=Mark)
+    return msgpack.decode(b"".join(snapshots.parts_in(folder, NAME)), type=Mark)

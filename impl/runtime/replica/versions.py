@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from impl.raft import Raft
 from impl.runtime.errors import NotApplied
+from impl.runtime.machine.entries import UNVERSIONED
 from impl.runtime.machine.sessions import Sessions
 from impl.runtime.roster import Roster
 
@@ -15,17 +16,18 @@ from impl.runtime.roster import Roster
 class Versions:
     """What one node knows of the members' versions. Each greeting names that of its sender."""
 
-    def __init__(self, node: Raft, sessions: Sessions, problem: Callable[[int], str]) -> None:
+    def __init__(
+        self,
+        node: Raft,
+        sessions: Sessions,
+        rosters: Mapping[int, Roster],
+        problem: Callable[[int], str],
+    ) -> None:
         self._node = node
         self._sessions = sessions
         self._problem = problem
-        self._rosters: dict[int, Roster] = {}
-        self._admitted = 1
-
-    def meet(self, roster: Roster) -> None:
-        """A peer's greeting was accepted."""
-        if roster.life >= self._rosters.get(roster.node, roster).life:
-            self._rosters[roster.node] = roster
+        self._rosters = rosters
+        self._admitted = UNVERSIONED
 
     def admitted(self) -> int:
         """The highest version that may be proposed.
@@ -42,6 +44,8 @@ class Versions:
         objections = [text for peer in peers if (text := self._objection(peer, version))]
         if objections:
             refusal = f"a command of version {version} needs that version on every member"
+            if version == 1:
+                refusal = "clients and declared types need this release of Ionian on every member"
             fix = "upgrade and start all members, or remove these"
             result.set_exception(NotApplied(f"{refusal}, but {' and '.join(objections)}; {fix}"))
         else:
@@ -49,8 +53,10 @@ class Versions:
 
     def _objection(self, peer: int, version: int) -> str:
         roster = self._rosters.get(peer)
-        if roster is not None and roster.version < version:
-            return f"node {peer} has version {max(roster.version, 1)}"
         if roster is None:
-            return f"node {peer} has not told its version ({self._problem(peer)})"
-        return ""
+            # Version 1 must work in a new cluster of which only a majority has started.
+            unknown = f"node {peer} has not told its version ({self._problem(peer)})"
+            return "" if version == 1 else unknown
+        if roster.is_first_release:
+            return f"node {peer} has an earlier release"
+        return f"node {peer} has version {roster.version}" if roster.version < version else ""

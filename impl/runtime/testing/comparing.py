@@ -12,7 +12,7 @@ from inspect import getattr_static, ismemberdescriptor
 from types import FrameType
 from typing import Any, TypeAlias
 
-from impl.runtime.machine import values
+from impl.runtime.machine import long_work, values
 from impl.runtime.machine.long_work import LongWork
 from impl.runtime.machine.sessions import StateMachine
 
@@ -30,19 +30,25 @@ def state_of(machine: StateMachine, view: View | None) -> Seen:
     if view is not None:
         return {"the view": _frozen(view(machine))}
     seen = {f"the attribute `{name}`": _frozen(value) for name, value in _attributes(machine)}
-    return seen or {"the snapshot": _frozen(machine.snapshot())}
+    return seen or {"the snapshot": _frozen(snapshot_of(machine))}
 
 
-def apply(machine: StateMachine, command: bytes) -> object:
-    """Apply an encoded command, with its long work."""
-    result = machine.apply(values.decode(command))
+def snapshot_of(machine: StateMachine) -> object:
+    """The state in an object's snapshot."""
+    return long_work.state_of(machine.snapshot())
+
+
+def apply(machine: StateMachine, command: object) -> object:
+    """Apply a command, with its long work."""
+    result = machine.apply(command)
     return result.result() if type(result) is LongWork else result
 
 
 def step(machine: StateMachine, command: bytes, view: View | None) -> Seen:
     """Apply an encoded command. Returns its result or exception, and the state after it."""
+    decoded = values.codec_of(machine).decode(command)
     try:
-        outcome = {"the result": _frozen(apply(machine, command))}
+        outcome = {"the result": _frozen(apply(machine, decoded))}
     except Exception as error:
         outcome = {"the exception": type(error).__name__}
     return outcome | state_of(machine, view)

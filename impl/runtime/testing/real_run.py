@@ -52,6 +52,8 @@ class Outcome:
     counts: dict[int, dict[int, int]] = field(default_factory=dict)
     """For each node at the end: how often it has applied each command, by `invoked_event`."""
     error: str = ""
+    story: list[str] = field(default_factory=list)
+    """Of a simulated run: the faults, and what the nodes have logged."""
 
     def miscounted(self) -> list[str]:
         """The commands that were lost, doubled, or applied after NotApplied."""

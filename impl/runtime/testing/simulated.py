@@ -1,4 +1,4 @@
-"""Runs a user's object on a simulated cluster under faults, and compares all its copies.
+"""Runs a user's object on real replicas in a simulation, and compares all its copies.
 
 One copy, the reference, applies the committed commands and never sees a snapshot. Every node must
 equal it after each command. Faults bring snapshots only now and then, so two more copies restore
@@ -8,17 +8,16 @@ one before every command: a new object, and one that has an older state.
 from __future__ import annotations
 
 import reprlib
-from collections.abc import Callable, Iterable
-from contextlib import suppress
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from itertools import cycle
 from random import Random
 
-from impl.host.events import Event, Propose
-from impl.raft import ProposalRefused
+from impl.runtime.checks import check_number
 from impl.runtime.machine import parts, values
 from impl.runtime.machine.sessions import StateMachine
-from impl.runtime.replica.settings import check_function, check_methods, check_number
+from impl.runtime.replica.settings import check_function, check_methods
 from impl.runtime.testing import other_process
 from impl.runtime.testing.comparing import (
     Seen,
@@ -26,15 +25,14 @@ from impl.runtime.testing.comparing import (
     apply,
     clock_readings,
     difference,
+    snapshot_of,
     state_of,
     step,
 )
-from impl.simulation.latency import MILLISECOND, SECOND
-from impl.simulation.nemesis import draw_cluster, draw_faults
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import Workload
+from impl.runtime.testing.virtual import run
 
-_PACE = 30 * MILLISECOND
+_FAULTS = ("crash", "outage", "partition", "power-loss", "move", "members", "snapshot")
+"""Those after which a node restores a snapshot, or applies commands again."""
 _NOT_DETERMINISTIC = "apply is not deterministic"
 _LOSES_STATE = "the snapshot loses state"
 
@@ -75,7 +73,9 @@ def assert_replicates(
     """
     __tracebackhide__ = True
     check_function("make", make)
-    check_methods(make())
+    sample = make()
+    check_methods(sample)
+    encode = values.codec_of(sample).encode
     check_number("runs", runs)
     check_number("steps", steps)
     examples = [] if callable(commands) else list(commands)
@@ -85,7 +85,7 @@ def assert_replicates(
     for of_run in range(seed, seed + runs):
         random = Random(of_run)
         draw = commands if callable(commands) else lambda random: random.choice(examples)
-        script = [values.encode(c) for c in [*examples, *(draw(random) for _ in range(steps))]]
+        script = [encode(c) for c in [*examples, *(draw(random) for _ in range(steps))]]
         try:
             reference = _Reference(make, view, script, coverage)
             reference.check_other_process(of_run)
@@ -117,6 +117,7 @@ class _Reference:
         self.script = script
         self.coverage = coverage
         machine = make()
+        self._decode = values.codec_of(machine).decode
         self.seen = [step(machine, command, view) for command in script]
         coverage.commands += len(script)
         coverage.raised += sum("the exception" in seen for seen in self.seen)
@@ -127,16 +128,16 @@ class _Reference:
             )
         machine = make()
         with clock_readings() as places:
-            for command in script:
+            for decoded in map(self._decode, script):
                 with suppress(Exception):
-                    apply(machine, command)
+                    apply(machine, decoded)
         if places:
             fix = "put the time into the command"
             raise _Finding(f"{_NOT_DETERMINISTIC}: it reads the clock in {places[0]}; {fix}")
 
     def compare(self, found: Seen, position: int, verdict: str, where: str) -> None:
         if wrong := difference(found, self.seen[position]):
-            command = reprlib.repr(values.decode(self.script[position]))
+            command = reprlib.repr(self._decode(self.script[position]))
             hint = ". If it is only a cache, pass view=" if "attribute" in wrong else ""
             raise _Finding(
                 f"{verdict}: after command {position + 1}, {command}, in {where}, {wrong}{hint}"
@@ -173,65 +174,71 @@ class _Reference:
 
 def _snapshot(machine: StateMachine) -> list[bytes]:
     try:
-        return list(parts.split(machine.snapshot()))
+        return list(parts.split(snapshot_of(machine), values.codec_of(machine)))
     except Exception as error:
         raise _Finding(f"snapshot() fails: {error!r}") from error
 
 
 def _restore(machine: StateMachine, snapshot: list[bytes]) -> None:
     try:
-        machine.restore(parts.join(snapshot))
+        machine.restore(parts.join(snapshot, values.codec_of(machine)))
     except Exception as error:
         raise _Finding(f"restore() fails: {error!r}") from error
 
 
-class _Node:
-    """The object of one life of a simulated node. An entry says how far to follow the script."""
+class _Passenger:
+    """The object of one life of a simulated node. It follows the script, one command at a time.
 
-    def __init__(self, reference: _Reference) -> None:
+    A replica would take a finding for the outcome of a command, so findings go into a list.
+    """
+
+    def __init__(self, reference: _Reference, findings: list[_Finding]) -> None:
         self._reference = reference
+        self._findings = findings
         self._machine = reference.make()
         self._verdict = _NOT_DETERMINISTIC
-        self.position = 0
+        self._position = 0
 
-    def apply(self, command: bytes) -> None:
+    def step(self) -> None:
         reference = self._reference
-        while self.position < int(command):
-            seen = step(self._machine, reference.script[self.position], reference.view)
-            reference.compare(seen, self.position, self._verdict, "a node under faults")
-            self.position += 1
+        if self._position < len(reference.script):
+            with self._noting():
+                seen = step(self._machine, reference.script[self._position], reference.view)
+                reference.compare(seen, self._position, self._verdict, "a node under faults")
+            self._position += 1
 
-    def snapshot(self) -> bytes:
-        return values.encode([self.position, _snapshot(self._machine)])
+    def snapshot(self) -> object:
+        snapshot: list[bytes] = []
+        with self._noting():
+            snapshot = _snapshot(self._machine)
+        return self._position, snapshot
 
-    def restore(self, data: bytes) -> None:
-        self.position, snapshot = values.decode(data)
-        _restore(self._machine, snapshot)
+    def restore(self, state: tuple[int, list[bytes]]) -> None:
+        self._position, snapshot = state
+        with self._noting():
+            _restore(self._machine, snapshot)
         self._verdict = _LOSES_STATE
         self._reference.coverage.restores += 1
 
+    @contextmanager
+    def _noting(self) -> Iterator[None]:
+        try:
+            yield
+        except _Finding as finding:
+            self._findings.append(finding)
+
 
 def _simulate(reference: _Reference, seed: int) -> None:
-    cluster = draw_cluster(seed, "raft", 3)
-    length = len(reference.script)
-    faults = draw_faults(seed, cluster.ids, max(length * _PACE, SECOND))
-    reference.coverage.faults += len(faults)
-    simulation = Simulation(cluster, Workload(clients=0), faults, seed)
-    hosts = simulation.hosts
-
-    def forget_results(event: Event) -> None:
-        hosts[event.host].completed.clear()  # the simulator's own clients would collect them
-
-    hosts.update(cluster.hosts(seed, lambda: _Node(reference), observer=forget_results))
-    random = Random(seed)
-    for turn in range(1, length + 60 * SECOND // _PACE):
-        node = random.choice(cluster.ids)
-        if hosts[node].node is not None:
-            with suppress(ProposalRefused):
-                simulation.handle(Propose(node, b"%d" % min(turn, length)))
-        if random.random() < 0.3:
-            simulation.compact(node)
-        simulation.run(simulation.now + _PACE)
-        if all(host.machine.position == length for host in hosts.values()):
-            return
-    raise RuntimeError(f"the simulated cluster of seed {seed} is stuck; this is a bug in Ionian")
+    findings: list[_Finding] = []
+    plan = run.Plan(
+        seed,
+        faults=_FAULTS,
+        passenger=lambda: _Passenger(reference, findings),
+        least_commands=len(reference.script),
+    )
+    outcome = run.run(plan)
+    reference.coverage.faults += outcome.faults.total()
+    for finding in findings:
+        raise finding
+    for failure in filter(None, [outcome.error, *outcome.miscounted()]):
+        raise RuntimeError(f"in the simulation of seed {seed}, {failure}; this is a bug in Ionian")

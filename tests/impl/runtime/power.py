@@ -7,6 +7,7 @@ import errno
 import os
 import threading
 from dataclasses import dataclass
+from pathlib import Path
 
 SECTOR = 512
 
@@ -79,14 +80,15 @@ class Power:
         self.names |= change
         self.changes.append(change)
 
-    def open(self, path, flags, *mode):
+    def open(self, name, flags, *mode, dir_fd=None):
         with self.lock:
+            path = Path(name) if dir_fd is None else self.opened[dir_fd] / name
             is_ours = path.parent == self.folder
             if is_ours and flags & os.O_CREAT:
                 self.note("create")
                 self.rename({path.name: Inode()})
-            descriptor = os.open(path, flags, *mode)
-            self.opened[descriptor] = self.names[path.name] if is_ours else path
+            descriptor = os.open(name, flags, *mode, dir_fd=dir_fd)
+            self.opened[descriptor] = self.names.get(path.name) if is_ours else path
             return descriptor
 
     def pwrite(self, descriptor, data, offset):
@@ -122,15 +124,17 @@ class Power:
 
     fdatasync = fsync
 
-    def replace(self, old, new):
+    def replace(self, old, new, src_dir_fd, dst_dir_fd):
         with self.lock:
+            old, new = self.opened[src_dir_fd] / old, self.opened[dst_dir_fd] / new
             if new.parent == self.folder:
                 self.note("rename")
                 self.rename({old.name: None, new.name: self.names[old.name]})
             os.replace(old, new)
 
-    def unlink(self, path):
+    def unlink(self, name, dir_fd):
         with self.lock:
+            path = self.opened[dir_fd] / name
             if path.parent == self.folder:
                 self.note("delete")
                 self.rename({path.name: None})

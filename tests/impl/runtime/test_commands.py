@@ -9,7 +9,8 @@ import pytest
 
 from impl.raft.messages import AppendEntries, Proposal, ReadRequest
 from impl.runtime.machine import values
-from impl.runtime.machine.sessions import Batch, Sessions
+from impl.runtime.machine.entries import Batch
+from impl.runtime.machine.sessions import Sessions
 from ionian import BlockingReplica, CommandFailed, NotApplied, OutcomeUnknown, Overloaded, Replica, ResultLost, Stopped
 from tests.impl.runtime.clusters import PATIENCE, Journal, items, until, with_cluster
 

@@ -7,7 +7,8 @@ import pytest
 
 from impl.raft import Entries, messages
 from impl.runtime.machine.digests import Mark
-from impl.runtime.machine.sessions import Batch, Sessions, decode_batch, encode_batch
+from impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch, encode_batch
+from impl.runtime.machine.sessions import Sessions
 from impl.runtime.network import frames
 from impl.runtime.roster import Roster
 from tests.impl.runtime.clusters import Journal, with_cluster
@@ -54,7 +55,7 @@ def test_a_report_and_an_entry_with_a_version_keep_their_bytes():
     report = frames.Report(1, 2, 3, 4, [5, 2**32 - 1], 6, True, 7)
     assert frames.encode(report).hex() == "9908010203049205ceffffffff06c307"
     batch = Batch(1, 2, 3, 4, [b"x"])
-    for version, text in ((1, "950102030491c40178"), (2, "c10000000000000002950102030491c40178")):
+    for version, text in ((UNVERSIONED, "950102030491c40178"), (2, "c10000000000000002950102030491c40178")):
         assert encode_batch(batch, version).hex() == text
         assert decode_batch(bytes.fromhex(text)) == batch
 

@@ -5,12 +5,12 @@ import textwrap
 
 import pytest
 
-from impl.runtime.disk import files
 from impl.runtime.disk.files import File
 from impl.runtime.disk.log import Log
 from impl.runtime.replica.compaction import Compaction
 from impl.runtime.replica.driver import Driver
 from impl.runtime.replica.transfers import Transfers
+from impl.runtime.system.files import Files
 from ionian import DamagedFile
 from tests.impl.runtime.clusters import run
 from tests.impl.runtime.test_network import transfer_with
@@ -24,18 +24,20 @@ def transfer(fault):
 BUGS = {
     # etcd 10219. No commit index is stored; the index of the snapshot takes its part at a start.
     "the committed index is saved before the received snapshot": (
-        Transfers.receive,
+        Transfers._store,
         "await in_thread(writer.finish)",
         "log = self._log; log.sync = lambda: (Log.sync(log), log.snapshot_index and (vars(log).pop('sync'), writer.finish()))\n"
-        "        writer.close = lambda: None",
+        "    writer._file.close = lambda: None",
         follower_loses_power,
         "is missing",
     ),
     # etcd 12691
     "the log names a snapshot before its file exists": (
         Compaction._take,
-        "await in_thread(writer.finish)",
-        "self._taken = _Taken(index, name)\n        while self._log.snapshot_index < index: await asyncio.sleep(0)\n        writer.finish()",
+        "await in_thread(writing.finish)",
+        "self._taken = _Taken(index, name); self._hooks.wake()\n"
+        "            while self._log.snapshot_index < index: await asyncio.sleep(0)\n"
+        "            writing.finish()",
         lone_node_loses_power,
         "is missing",
     ),
@@ -58,11 +60,11 @@ BUGS = {
     "no fsync of the log": (Log._append, "file.sync()", "pass", lone_node_loses_power, "lost|damaged"),
     "no fsync before a rename": (File.publish, "self.sync()", "pass", lone_node_loses_power, "damaged"),
     "no fsync of the folder": (File.publish, "self._folder.sync()", "pass", lone_node_loses_power, "lost|missing"),
-    "no fsync of the folder's parent": (files._make_folder, "_sync(parent, data_only=False)", "pass", lone_node_loses_power, "lost"),
+    "no fsync of the folder's parent": (Files.make_folder, "_sync(parent, data_only=False)", "pass", lone_node_loses_power, "lost"),
     "an answer before the write": (
         Driver._write,
-        "self._writer.flush()",
-        "self._send(host.writing.messages_after_write); self._writer.flush()",
+        "self.writer.flush()",
+        "self._send(host.writing.messages_after_write); self.writer.flush()",
         follower_loses_power,
         "lost",
     ),
@@ -73,7 +75,7 @@ BUGS = {
         lone_node_loses_power,
         "is missing",
     ),
-    "a short write passes": (files._write, "written != len(part)", "False", disk_gets_full, "lost an error"),
+    "a short write passes": (Files.write, "written != len(part)", "False", disk_gets_full, "lost an error"),
 }
 
 

@@ -8,10 +8,12 @@ import pytest
 
 from impl.raft import members_in
 from impl.raft.messages import AppendReply, RequestVote, VoteReply
-from impl.runtime.disk import files, snapshots
-from impl.runtime.machine.sessions import Sessions, decode_batch
+from impl.runtime.disk import snapshots
+from impl.runtime.machine.entries import decode_batch
+from impl.runtime.machine.sessions import Sessions
 from impl.runtime.network import frames
 from impl.runtime.replica.opening import read_folder
+from impl.runtime.system import files
 from ionian import DiskError, OutcomeUnknown, Stopped
 from tests.impl.runtime.clusters import Journal, items, until, with_cluster
 from tests.impl.runtime.power import Power, fill

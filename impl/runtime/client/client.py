@@ -1,0 +1,252 @@
+"""`Client`: commands and reads from a process that is no member."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import os
+from collections import deque
+from collections.abc import AsyncIterator, Callable, Iterable
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from functools import partial
+from itertools import count
+from typing import Any, Self
+
+from impl.runtime.checks import check_number, check_seconds
+from impl.runtime.client.link import Link
+from impl.runtime.errors import (
+    CommandFailed,
+    NotApplied,
+    OutcomeUnknown,
+    ReplicaError,
+    ResultLost,
+    Stopped,
+)
+from impl.runtime.machine import clients, entries
+from impl.runtime.machine.declared import Unreadable
+from impl.runtime.machine.values import Codec
+from impl.runtime.network.certificates import TLS
+from impl.runtime.network.endpoints import Endpoints
+from impl.runtime.network.frames import Answer, Outcome, Query, Submit
+from impl.runtime.system.present import system
+
+_PAUSE = 0.05
+"""Seconds before a call is repeated that a member has turned away."""
+_ERRORS: dict[Outcome, type[ReplicaError]] = {
+    "failed": CommandFailed,
+    "lost": ResultLost,
+}
+
+
+@dataclass(eq=False)
+class _Call:
+    seconds: float
+    deadline: float = math.inf
+    limit: asyncio.Timeout | None = None
+    is_in_doubt: bool = False
+    """Whether a command was sent to a member that has not refused it."""
+    has_ended: bool = False
+    problem: str = ""
+
+
+class Client:
+    """Uses the object of a cluster. Use it in `async with`, and within one event loop.
+
+    Calls move from member to member until one serves them. Their errors are those of a replica.
+
+    Args:
+        addresses: The `clients` addresses of some members, or of all.
+        cluster: The cluster's name.
+        tls: The client's certificate and key, and the authority of the members' `client_tls`.
+        insecure: Allow plain text beyond loopback.
+        timeout: Seconds, for calls that name none.
+        types: The `replicated_types` of the object.
+    """
+
+    def __init__(
+        self,
+        addresses: Iterable[str],
+        *,
+        cluster: str = "",
+        tls: TLS | None = None,
+        insecure: bool = False,
+        timeout: float = 10.0,
+        types: Iterable[type] = (),
+    ) -> None:
+        is_list = isinstance(addresses, Iterable) and not isinstance(addresses, str | dict)
+        if not is_list or not (listed := list(addresses)):
+            raise TypeError(f'addresses must be like ["127.0.0.1:8001"]; got {addresses!r}')
+        if not isinstance(cluster, str) or not isinstance(insecure, bool):
+            raise TypeError("cluster must be a str, and insecure a bool")
+        endpoints = Endpoints(tls, insecure)
+        for address in listed:
+            endpoints.parse(address)
+        self._timeout = check_seconds("timeout", timeout)
+        self._codec = Codec(types)
+        self._link = Link(listed, cluster, endpoints)
+        self._connecting: asyncio.Task[None] | None = None
+        self._process = 0
+        self._is_closed = False
+        self._calls: dict[_Call, None] = {}
+        self._call_numbers = count()
+        self._nonce = 0
+        self._session = clients.NEW_SESSION
+        self._registering = asyncio.Lock()
+        self._window = asyncio.Semaphore(clients.WINDOW)
+        self._numbered: deque[_Call] = deque()
+        """The commands from `_oldest` on."""
+        self._oldest = 0
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    async def close(self) -> None:
+        """End the calls that wait, and the connection."""
+        self._is_closed = True
+        for call in self._calls:
+            if call.limit is not None and not call.limit.expired():
+                call.limit.reschedule(0)
+        if self._connecting is not None:
+            self._connecting.cancel()
+            await asyncio.wait([self._connecting])
+
+    async def submit(
+        self, command: object, *, timeout: float | None = None, version: int = 1
+    ) -> Any:
+        """Apply a command once, and return what `apply` returns.
+
+        Calls that overlap are applied in any order. A command with an unknown outcome is never
+        applied after one that was submitted when no earlier call was waiting any more.
+        """
+        data = entries.check_size(self._codec.encode(command))
+        check_number("version", version)
+        async with self._calling(timeout) as call, self._numbering(call) as number:
+
+            def request(call_number: int, seconds: float) -> Submit:
+                place = (session, self._nonce, number, self._oldest)
+                return Submit(call_number, seconds, *place, data, version)
+
+            while True:
+                session = await self._register(call)
+                answer = await self._insist(call, request, has_effect=True)
+                if answer.outcome != "expired":
+                    return self._result(call, answer)
+                if self._session == session:
+                    self._session = clients.NEW_SESSION
+                if call.is_in_doubt:  # else it was never applied, and the next session may do so
+                    return self._result(call, answer)
+
+    async def read(self, question: object, *, timeout: float | None = None) -> Any:
+        """What the object's `query(question)` returns, after every acknowledged command."""
+        return await self._query(question, timeout, waits=False)
+
+    async def wait_for(self, question: object, *, timeout: float | None = None) -> Any:
+        """The first answer of `query(question)` that is true. Raises NotApplied at the timeout.
+
+        It misses no change, except while it moves to another member.
+        """
+        return await self._query(question, timeout, waits=True)
+
+    async def _query(self, question: object, timeout: float | None, waits: bool) -> Any:
+        data = entries.check_size(self._codec.encode(question))
+        async with self._calling(timeout) as call:
+            answer = await self._insist(call, partial(Query, question=data, waits=waits))
+            return self._result(call, answer)
+
+    @asynccontextmanager
+    async def _calling(self, timeout: float | None) -> AsyncIterator[_Call]:
+        call = _Call(self._timeout if timeout is None else check_seconds("timeout", timeout))
+        self._start()
+        call.deadline = system().monotonic() + call.seconds
+        self._calls[call] = None
+        try:
+            async with asyncio.timeout(None if math.isinf(call.seconds) else call.seconds) as limit:
+                call.limit = limit
+                yield call
+        except TimeoutError:
+            members = (f"{address}: {problem}" for address, problem in self._link.problems.items())
+            reason = f"timed out: {call.problem or '; '.join(members)}"
+            error = Stopped("the client is closed") if self._is_closed else NotApplied(reason)
+            raise _in_view_of(call, error) from None
+        finally:
+            del self._calls[call]
+
+    def _start(self) -> None:
+        if self._is_closed:
+            raise Stopped("the client is closed")
+        if self._connecting is None:
+            self._process = os.getpid()
+            self._nonce = system().random.getrandbits(63)
+            self._connecting = asyncio.create_task(self._link.keep_connected())
+        elif self._process != os.getpid():  # two processes would number their commands alike
+            raise RuntimeError("the client belongs to the parent process; make one after the fork")
+        elif self._connecting.get_loop() is not asyncio.get_running_loop():
+            raise RuntimeError("a Client belongs to one event loop; threads need a BlockingClient")
+
+    @asynccontextmanager
+    async def _numbering(self, call: _Call) -> AsyncIterator[int]:
+        await self._window.acquire()
+        self._numbered.append(call)
+        try:
+            yield self._oldest + len(self._numbered) - 1
+        finally:
+            call.has_ended = True
+            while self._numbered and self._numbered[0].has_ended:
+                self._numbered.popleft()
+                self._oldest += 1
+                self._window.release()
+
+    async def _register(self, call: _Call) -> int:
+        def request(call_number: int, seconds: float) -> Submit:
+            nothing = self._codec.encode(None)
+            return Submit(call_number, seconds, clients.NEW_SESSION, self._nonce, 0, 0, nothing, 1)
+
+        if self._session == clients.NEW_SESSION:
+            async with self._registering:
+                if self._session == clients.NEW_SESSION:
+                    self._session = self._result(call, await self._insist(call, request))
+        return self._session
+
+    async def _insist(
+        self, call: _Call, request: Callable[[int, float], Submit | Query], has_effect: bool = False
+    ) -> Answer:
+        """Ask until a member decides the call."""
+        while True:
+            await self._link.wait_connected()
+            seconds = max(call.deadline - system().monotonic(), _PAUSE)
+            was_in_doubt = call.is_in_doubt
+            call.is_in_doubt |= has_effect
+            call.problem = ""
+            answer = await self._link.ask(request(next(self._call_numbers), seconds))
+            if answer is None:
+                continue
+            if answer.outcome in ("unavailable", "refused", "expired", "invalid"):
+                call.is_in_doubt = was_in_doubt
+            if answer.outcome not in ("unavailable", "unknown"):
+                return answer
+            call.problem = answer.data.decode(errors="replace")
+            await asyncio.sleep(_PAUSE)
+
+    def _result(self, call: _Call, answer: Answer) -> Any:
+        if answer.outcome == "ok":
+            try:
+                return self._codec.decode(answer.data)
+            except Unreadable as error:
+                kind = ResultLost if call.is_in_doubt else NotApplied
+                raise kind(f"the result holds {error}; name its class in types=") from None
+        text = answer.data.decode(errors="replace")
+        if answer.outcome in _ERRORS:
+            raise _ERRORS[answer.outcome](text)
+        if answer.outcome == "invalid" and not call.is_in_doubt:
+            raise ValueError(f"the member cannot serve the call: {text}")
+        raise _in_view_of(call, NotApplied(text))
+
+
+def _in_view_of(call: _Call, error: NotApplied) -> ReplicaError:
+    if call.is_in_doubt:
+        return OutcomeUnknown(f"the command may or may not be applied; {error}")
+    return error

@@ -1,0 +1,80 @@
+"""The entries of the log: batches of commands.
+
+An entry without a version has the form that the first release reads. Commands with a later
+`apply_version`, with declared types, or from clients need a version. Such an entry has a form that
+the first release cannot read, so it stops before the entry.
+"""
+
+from __future__ import annotations
+
+from zlib import crc32
+
+from msgspec import Raw, Struct, msgpack
+
+MAX_COMMAND = 4 << 20
+UNVERSIONED = 0
+_VERSIONED = b"\xc1"
+"""No MessagePack begins with this byte. The version follows it in 8 bytes, and then the batch."""
+
+
+class Head(Struct, array_like=True):
+    """Whose batch an entry is."""
+
+    node: int
+    life: int
+    number: int
+    oldest: int
+    """The number of the first batch for which the node still waits."""
+
+
+class Batch(Head):
+    """An entry of the log."""
+
+    commands: list[bytes]
+
+
+class _Unread(Head):
+    commands: Raw
+
+
+_decode_batch = msgpack.Decoder(Batch).decode
+_decode_head = msgpack.Decoder(_Unread).decode
+
+
+def check_size(command: bytes) -> bytes:
+    """Refuse an encoded command that is too large."""
+    if len(command) > MAX_COMMAND:
+        size = f"the command has {len(command)} bytes"
+        raise ValueError(f"{size}, the limit is {MAX_COMMAND}; split it")
+    return command
+
+
+def encode_batch(batch: Batch, version: int) -> bytes:
+    """The entry for a batch whose commands need this version of `apply`."""
+    data = msgpack.encode(batch)
+    return data if version == UNVERSIONED else _VERSIONED + version.to_bytes(8) + data
+
+
+def version_in(entry: bytes) -> int:
+    """The version that an entry needs."""
+    return int.from_bytes(entry[1:9]) if entry[:1] == _VERSIONED else UNVERSIONED
+
+
+def decode_batch(entry: bytes) -> Batch:
+    """The batch in an entry."""
+    return _decode_batch(entry[9:] if entry[:1] == _VERSIONED else entry)
+
+
+def decode_head(entry: bytes) -> Head:
+    """The same without a copy of its commands."""
+    return _decode_head(memoryview(entry)[9 if entry[:1] == _VERSIONED else 0 :])
+
+
+def without_effect(node: int) -> bytes:
+    """An entry that every disk must take, and that changes no object. No node has life 0."""
+    return encode_batch(Batch(node, 0, 0, 0, []), UNVERSIONED)
+
+
+def name(index: int, entry: bytes) -> str:
+    """What the option `skip` calls an entry. An index alone would also fit another cluster's."""
+    return f"{index}-{crc32(entry):08x}"

@@ -1,0 +1,99 @@
+"""Mutual TLS from three files, which may be renewed while the process runs."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import ssl
+from dataclasses import dataclass
+from os import PathLike
+from pathlib import Path
+
+from impl.runtime.tasks import begin_in_thread, logger
+
+_PATIENCE = 1.0
+"""Seconds for a look at the files. If their disk hangs, the loaded ones stay in use."""
+
+
+@dataclass(frozen=True)
+class TLS:
+    """PEM files for mutual TLS. They are read again for each new connection, if they have changed.
+
+    Whoever has a certificate of the members' authority can act as a member.
+    """
+
+    certificate: str | PathLike[str]
+    """It must name the host in this node's address."""
+    key: str | PathLike[str]
+    authority: str | PathLike[str]
+
+
+@dataclass(frozen=True)
+class Contexts:
+    """For both ends of a connection."""
+
+    server: ssl.SSLContext
+    client: ssl.SSLContext
+
+
+class Certificates:
+    """The contexts for the present files. Making it raises ValueError if they cannot be loaded."""
+
+    def __init__(self, tls: TLS) -> None:
+        self._tls = TLS(*(Path(f).absolute() for f in (tls.certificate, tls.key, tls.authority)))
+        self._version = self._look()
+        self._contexts = _load(tls)
+        self._looking: asyncio.Future[None] | None = None
+
+    async def renewed(self) -> Contexts:
+        """The contexts for a new connection."""
+        if self._looking is None or self._looking.done():
+            self._looking = begin_in_thread(self._renew)
+        await asyncio.wait([self._looking], timeout=_PATIENCE)
+        return self._contexts
+
+    def accepts_clients_of(self, other: Certificates) -> bool:
+        """Whether this authority is the other one, or has signed it."""
+        ours, theirs = self._contexts.server, other._contexts.server
+        if set(ours.get_ca_certs(binary_form=True)) & set(theirs.get_ca_certs(binary_form=True)):
+            return True
+        subjects = [authority["subject"] for authority in ours.get_ca_certs()]
+        signed = [each for each in theirs.get_ca_certs() if each["issuer"] != each["subject"]]
+        return any(authority["issuer"] in subjects for authority in signed)
+
+    def _look(self) -> list[object]:
+        tls = self._tls
+        try:
+            found = [os.stat(file) for file in (tls.certificate, tls.key, tls.authority)]
+        except OSError:
+            return []
+        return [(each.st_ino, each.st_size, each.st_ctime_ns) for each in found]
+
+    def _renew(self) -> None:
+        version = self._look()
+        if version == self._version:
+            return
+        try:
+            self._contexts = _load(self._tls)
+        except ValueError as error:  # perhaps only one of the files is written yet
+            logger.warning("%s; the earlier files stay in use", error)
+        else:
+            self._version = version
+
+
+def _load(tls: TLS) -> Contexts:
+    server = _context(tls, ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER))
+    return Contexts(server, _context(tls, ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)))
+
+
+def _context(tls: TLS, context: ssl.SSLContext) -> ssl.SSLContext:
+    context.minimum_version = ssl.TLSVersion.TLSv1_3
+    context.verify_mode = ssl.CERT_REQUIRED
+    files = f"the authority {tls.authority}"
+    try:
+        context.load_verify_locations(tls.authority)
+        files = f"the certificate {tls.certificate} with the key {tls.key}"
+        context.load_cert_chain(tls.certificate, tls.key, password="")
+    except OSError as error:
+        raise ValueError(f"tls: cannot load {files}: {error.strerror}") from error
+    return context

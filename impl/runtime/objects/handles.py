@@ -1,0 +1,141 @@
+"""`Dict`, `Queue` and `Lock`. Each is a name within the `Objects` of a cluster.
+
+A handle holds no state, so make as many as you like. `kind` is the type of the values. It declares
+that class, and those of its fields; plain values need none.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import AsyncIterator, Hashable
+from contextlib import asynccontextmanager
+from typing import Any, Generic, TypeVar, cast
+
+from impl.runtime.machine.declared import Unreadable
+from impl.runtime.machine.values import codec_for
+from impl.runtime.objects.access import Access, Home
+from impl.runtime.objects.claiming import Claims
+from impl.runtime.objects.store import LOCK, QUEUE
+
+T = TypeVar("T")
+
+_ANY_PLAIN = cast("type[Any]", object)
+
+
+class _Values(Generic[T]):
+    def __init__(self, home: Home, name: str, kind: type[T] = _ANY_PLAIN) -> None:
+        self.name = name
+        self._access = Access(home, name)
+        self._codec = codec_for(cast("Hashable", kind))
+
+    def _value(self, data: bytes) -> T:
+        try:
+            return cast("T", self._codec.decode(data))
+        except Unreadable as error:
+            raise TypeError(f"{self.name!r} holds {error}; pass its class as kind") from None
+
+
+class Dict(_Values[T]):
+    """Values by text keys. Each call is atomic and linearizable. None stands for no value."""
+
+    async def get(self, key: str) -> T | None:
+        """The value of a key."""
+        return self._optional(await self._access.ask("get", self.name, _checked(key)))
+
+    async def items(self) -> dict[str, T]:
+        """All keys and values."""
+        items = await self._access.ask("items", self.name)
+        return {key: self._value(data) for key, data in items.items()}
+
+    async def set(self, key: str, value: T | None) -> None:
+        """Give a key a value. None deletes it."""
+        await self._access.do("set", self.name, _checked(key), self._data(value))
+
+    async def replace(self, key: str, old: T | None, new: T | None) -> bool:
+        """Set a key only if its value equals `old`. Returns whether it did."""
+        data = self._data(new)
+        while True:  # equal values may have different bytes, so this process compares them
+            present = await self._access.ask("get", self.name, _checked(key))
+            if self._optional(present) != old:
+                return False
+            if await self._access.do("swap", self.name, key, present, data):
+                return True
+
+    async def wait_for(self, key: str, *, timeout: float = math.inf) -> T:
+        """The value of a key, as soon as it has one. Raises NotApplied at the timeout."""
+        question = ("get", self.name, _checked(key))
+        return self._value(await self._access.wait_for(*question, timeout=timeout))
+
+    def _data(self, value: T | None) -> bytes | None:
+        return None if value is None else self._codec.encode(value)
+
+    def _optional(self, data: bytes | None) -> T | None:
+        return None if data is None else self._value(data)
+
+
+def _checked(key: str) -> str:
+    if type(key) is not str:
+        raise TypeError(f"a key must be a str; got {key!r:.80}")
+    return key
+
+
+class Queue(_Values[T]):
+    """Items in the order in which they were put. Each is worked on at least once."""
+
+    async def put(self, item: T) -> None:
+        """Add an item."""
+        await self._access.do("put", self.name, self._codec.encode(item))
+
+    async def size(self) -> int:
+        """The number of items that wait. Taken ones do not count."""
+        return int(await self._access.ask("size", self.name))
+
+    @asynccontextmanager
+    async def take(self, *, seconds: float = 10, timeout: float = math.inf) -> AsyncIterator[T]:
+        """Wait for an item, and give it to the block. The item is gone when the block ends well.
+
+        After an exception it goes to the back of the queue. If this process dies, another one
+        gets it after `seconds`. Raises NotApplied at the timeout, and ClaimLost.
+        """
+        claims = Claims(self._access, QUEUE, self.name, seconds)
+        data = None
+        while data is None:  # None if the claim has expired meanwhile
+            claim = await claims.take(timeout)
+            data = await claims.item(claim.token)
+        async with claims.kept(claim):
+            yield self._value(data)
+
+
+class Lock:
+    """It expires `seconds` after its last renewal. Each holder gets a higher fencing token.
+
+    A paused holder does not know that its time is over. So pass the token to whatever the lock
+    protects, and refuse lower tokens there.
+    """
+
+    def __init__(self, home: Home, name: str, *, seconds: float = 10) -> None:
+        self.name = name
+        self._claims = Claims(Access(home, name), LOCK, name, seconds)
+
+    @asynccontextmanager
+    async def hold(self, *, timeout: float = math.inf) -> AsyncIterator[int]:
+        """Wait for the lock, give the block its token, and renew the lock while the block runs.
+
+        Raises NotApplied at the timeout. If no renewal succeeds in time, the block is cancelled,
+        and ClaimLost is raised.
+        """
+        claim = await self._claims.take(timeout)
+        async with self._claims.kept(claim):
+            yield claim.token
+
+    async def acquire(self, *, timeout: float = math.inf) -> int:
+        """Wait for the lock, and return its token. Nothing renews it."""
+        return (await self._claims.take(timeout)).token
+
+    async def renew(self, token: int) -> bool:
+        """Begin its time anew. False if another holder has taken over."""
+        return await self._claims.renew(token)
+
+    async def release(self, token: int) -> bool:
+        """Give it up. False if another holder has taken over."""
+        return await self._claims.end(token, is_done=True)

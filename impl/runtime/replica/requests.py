@@ -1,0 +1,118 @@
+"""What a leader does when it is asked to remove a voter, or to hand over.
+
+Both can stop the cluster if they rest on a node that is down, lags, or has a disk that hangs. An
+open connection shows none of this, and on an idle cluster not even a heartbeat does. So the leader
+first appends an entry without effect, and goes on only when those nodes have stored it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from contextlib import suppress
+from dataclasses import dataclass
+
+from impl.host import events
+from impl.raft import Members, ProposalRefused, Raft, Role, UsageError
+from impl.runtime.machine import entries
+from impl.runtime.network.frames import Change, HandOver
+from impl.runtime.system.present import system
+
+_REST = 5
+"""Election timeouts from one hand-over to a node to the next. Each refuses commands for one."""
+
+
+def would_strand(members: Members, voters: Collection[int], down: Collection[int]) -> bool:
+    """Whether too few of the next voters run. Such a change can neither end nor be called off."""
+    staying = set(members.voters).intersection(voters)  # Raft itself waits for the new ones
+    return len(staying) < len(members.voters) and 2 * len(staying & set(down)) >= len(voters)
+
+
+@dataclass
+class _Trial:
+    """A request that waits for the entry at `index`. It lapses unless its caller asks again."""
+
+    request: Change | HandOver
+    term: int
+    index: int
+    until: float
+
+
+class Requests:
+    """A refusal is silent, since the caller asks again and has its own timeout."""
+
+    def __init__(
+        self,
+        node: Raft,
+        election_timeout: float,
+        happen: Callable[[events.Event], None],
+        problem: Callable[[int], str],
+    ) -> None:
+        self.trials: dict[object, _Trial] = {}
+        """By what they would bring about."""
+        self._node = node
+        self._election_timeout = election_timeout
+        self._happen = happen
+        self._problem = problem
+        self._now = system().monotonic
+        self._rests_until: dict[int, float] = {}
+
+    def receive(self, request: Change | HandOver) -> None:
+        """Take a request from any node."""
+        node = self._node
+        if not self._is_current(request):
+            return
+        if isinstance(request, Change) and set(node.members.voters) <= set(request.voters):
+            self._grant(request)
+            return
+        goal = request.voters if isinstance(request, Change) else request.target
+        trial = self.trials.get(goal)
+        until = self._now() + self._election_timeout
+        if trial is not None and trial.term == node.current_term:
+            trial.request = request
+            trial.until = until
+            return
+        with suppress(ProposalRefused):
+            self._happen(events.Propose(node.id, entries.without_effect(node.id)))
+            self.trials[goal] = _Trial(request, node.current_term, node.log.last_index, until)
+
+    def proceed(self) -> None:
+        """Grant what has passed its trial."""
+        for goal, trial in list(self.trials.items()):
+            is_open = trial.term == self._node.current_term and self._now() < trial.until
+            if not is_open or not self._is_current(trial.request):
+                del self.trials[goal]
+            elif self._has_passed(trial):
+                del self.trials[goal]
+                self._grant(trial.request)
+
+    def _is_current(self, request: Change | HandOver) -> bool:
+        node = self._node
+        if node.role is not Role.LEADER:
+            return False
+        if isinstance(request, Change):
+            return node.log.configurations.index <= request.seen_index
+        is_resting = self._now() < self._rests_until.get(request.target, 0)
+        is_free = node.transfer_target is None and not is_resting
+        return is_free and request.term == node.current_term and request.target in node.progress
+
+    def _has_passed(self, trial: _Trial) -> bool:
+        node = self._node
+        down = {p.id for p in node.followers if p.match_index < trial.index or self._problem(p.id)}
+        if node.log.stable_index < trial.index:
+            return False
+        if isinstance(trial.request, Change):
+            return not would_strand(node.members, trial.request.voters, down)
+        return trial.request.target not in down
+
+    def _grant(self, request: Change | HandOver) -> None:
+        node = self._node
+        with suppress(ProposalRefused, UsageError):
+            if isinstance(request, Change):
+                self._happen(events.ChangeMembers(node.id, request.voters, request.learners))
+            else:
+                self._happen(events.Transfer(node.id, request.target))
+                self._rests_until[request.target] = self._now() + _REST * self._election_timeout
+
+    def leader_changed(self) -> None:
+        """A hand-over that has succeeded needs no rest."""
+        self._rests_until.clear()

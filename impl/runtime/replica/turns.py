@@ -1,0 +1,89 @@
+"""Lets the nodes take their snapshots in turns.
+
+A snapshot keeps its object busy, and all nodes would begin one at the same command. So each asks
+the leader, which lets one go at a time. A turn lapses unless it is renewed. Safety needs none.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Literal
+
+from impl.runtime.network.frames import AskTurn, GiveTurn
+from impl.runtime.system.present import system
+
+_LAPSE = 3
+"""Election timeouts without a renewal."""
+_LONGEST = 60.0
+"""Seconds. A snapshot that never ends must not let the logs of all others grow for ever."""
+
+
+class Turn:
+    """A node's own turn. `ask` returns False if the leader is of the first release."""
+
+    def __init__(self, ask: Callable[[AskTurn], bool]) -> None:
+        self.stage: Literal["waits", "takes", "done"] = "done"
+        self._ask = ask
+
+    def take(self) -> bool:
+        """Whether the snapshot may begin. If not, the leader is asked."""
+        if self.stage == "done":
+            self.stage = "waits"
+            self.beat()
+        return self.stage == "takes"
+
+    def give_back(self) -> None:
+        """The snapshot has ended, or is not needed any more."""
+        if self.stage != "done":
+            self.stage = "done"
+            self._ask(AskTurn("done"))
+
+    def receive(self) -> None:
+        """The leader has given this node the turn."""
+        if self.stage == "done":
+            self._ask(AskTurn("done"))
+        else:
+            self.stage = "takes"
+
+    def beat(self) -> None:
+        """Ask again, or renew the turn."""
+        if self.stage != "done" and not self._ask(AskTurn(self.stage)):
+            self.stage = "takes"
+
+
+@dataclass
+class _Holder:
+    node: int
+    since: float
+
+
+class Turns:
+    """The leader's part."""
+
+    def __init__(self, election_timeout: float, send: Callable[[int, GiveTurn], object]) -> None:
+        self._lapse = _LAPSE * election_timeout
+        self._send = send
+        self._now = system().monotonic
+        self._holder: _Holder | None = None
+        self._heard_at: dict[int, float] = {}
+        """Of the holder and of those that wait, in the order of their first request."""
+
+    def receive(self, node: int, request: AskTurn) -> None:
+        """Take a request, and pass the turn on if it is free."""
+        now = self._now()
+        if request.stage == "done":
+            self._heard_at.pop(node, None)
+        elif request.stage == "waits" or self._holder is None or self._holder.node == node:
+            self._heard_at[node] = now
+        self._heard_at = {n: at for n, at in self._heard_at.items() if now - at < self._lapse}
+        holder = self._holder
+        if holder and (holder.node not in self._heard_at or now - holder.since > _LONGEST):
+            self._heard_at.pop(holder.node, None)
+            holder = self._holder = None
+        if holder is None and self._heard_at:
+            is_running = request.stage == "takes" and node in self._heard_at  # by an earlier leader
+            self._holder = _Holder(node if is_running else next(iter(self._heard_at)), now)
+            self._send(self._holder.node, GiveTurn())
+        elif holder is not None and (holder.node, request.stage) == (node, "waits"):
+            self._send(node, GiveTurn())

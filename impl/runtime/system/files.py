@@ -1,0 +1,119 @@
+"""The calls for files. Each raises OSError.
+
+A file is named within the descriptor of its folder, never by a path: the path may lead to another
+folder by now.
+"""
+
+from __future__ import annotations
+
+import errno
+import fcntl
+import os
+from contextlib import suppress
+from pathlib import Path
+
+from impl.runtime.system import forks
+
+_MOST_AT_ONCE = 1 << 30
+"""Systems read and write less than 2 GiB in one call."""
+_UNSUPPORTED = (errno.ENOTSUP, errno.EOPNOTSUPP, errno.EINVAL, errno.ENOTTY)
+
+
+class Files:
+    """The real file system."""
+
+    def make_folder(self, path: Path) -> None:
+        """Make a folder if it is missing, and make its name durable."""
+        if not path.parent.exists():
+            self.make_folder(path.parent)
+        if not path.exists():
+            with suppress(FileExistsError):
+                os.mkdir(path)
+        # Also if it was there: whoever made it may not have synced its name.
+        with suppress(PermissionError):
+            parent = self.open(None, str(path.parent), os.O_RDONLY)
+            try:
+                _sync(parent, data_only=False)
+            finally:
+                self.close(parent)
+
+    def open(self, folder: int | None, name: str, flags: int) -> int:
+        """A descriptor. Without a folder, the name is a path."""
+        descriptor = os.open(name, flags, 0o600, dir_fd=folder)
+        forks.descriptors.add(descriptor)
+        return descriptor
+
+    def close(self, descriptor: int) -> None:
+        """Release a descriptor."""
+        forks.descriptors.discard(descriptor)
+        os.close(descriptor)
+
+    def lock(self, folder: int) -> None:
+        """Raise BlockingIOError if another descriptor has the lock."""
+        fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+    def unlock(self, folder: int) -> None:
+        """Release the lock, also for a child that is between its fork and its exec."""
+        fcntl.flock(folder, fcntl.LOCK_UN)
+
+    def names(self, folder: int) -> list[str]:
+        """The files in a folder."""
+        return os.listdir(folder)
+
+    def rename(self, folder: int, old: str, new: str) -> None:
+        """Replace a file by another one."""
+        os.replace(old, new, src_dir_fd=folder, dst_dir_fd=folder)
+
+    def remove(self, folder: int, name: str) -> None:
+        """Delete a file."""
+        os.unlink(name, dir_fd=folder)
+
+    def sync_folder(self, folder: int) -> None:
+        """Make the names of the files durable."""
+        _sync(folder, data_only=False)
+
+    def size(self, descriptor: int) -> int:
+        """The bytes in a file."""
+        return os.fstat(descriptor).st_size
+
+    def read(self, descriptor: int, size: int, offset: int) -> bytes:
+        """So many bytes; fewer at the end of the file."""
+        parts = []
+        while size and (part := os.pread(descriptor, min(size, _MOST_AT_ONCE), offset)):
+            parts.append(part)
+            size -= len(part)
+            offset += len(part)
+        return b"".join(parts)
+
+    def write(self, descriptor: int, data: bytes, offset: int) -> None:
+        """Write all of the data."""
+        for start in range(0, len(data), _MOST_AT_ONCE):
+            part = data[start : start + _MOST_AT_ONCE]
+            written = os.pwrite(descriptor, part, offset + start)
+            if written != len(part):
+                short = f"wrote {written} of {len(part)} bytes; is the disk full?"
+                raise OSError(errno.ENOSPC, short)
+
+    def truncate(self, descriptor: int, size: int) -> None:
+        """Cut the end off."""
+        os.ftruncate(descriptor, size)
+
+    def sync(self, descriptor: int) -> None:
+        """Make the content durable. That of a deleted file never is."""
+        _sync(descriptor, data_only=True)
+        if os.fstat(descriptor).st_nlink == 0:
+            raise OSError(errno.ENOENT, "it was deleted or replaced while the node ran")
+
+
+def _sync(descriptor: int, *, data_only: bool) -> None:
+    if hasattr(fcntl, "F_FULLFSYNC"):  # on macOS, fsync leaves the data in the drive's cache
+        try:
+            fcntl.fcntl(descriptor, fcntl.F_FULLFSYNC)
+        except OSError as error:
+            if error.errno not in _UNSUPPORTED:
+                raise
+            os.fsync(descriptor)  # such a volume offers nothing better
+    elif data_only:
+        os.fdatasync(descriptor)
+    else:
+        os.fsync(descriptor)

@@ -1,0 +1,43 @@
+"""The system on which the running task runs. Tasks and callbacks inherit it with their context."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from contextvars import ContextVar
+from random import Random, SystemRandom
+
+from impl.runtime.system.files import Files
+from impl.runtime.system.sockets import Sockets
+from impl.runtime.system.threads import ThreadWorker, Worker
+
+
+class System:
+    """The real one."""
+
+    def __init__(self) -> None:
+        self.files = Files()
+        self.sockets = Sockets()
+        self.random: Random = SystemRandom()
+        self.monotonic: Callable[[], float] = time.monotonic
+        """Seconds, for timeouts."""
+
+    def uptime(self) -> float:
+        """Seconds, for leases. On Linux, this clock also runs while the machine is suspended."""
+        return time.clock_gettime(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC))
+
+    def microseconds(self) -> int:
+        """The time of day."""
+        return time.time_ns() // 1000
+
+    def token(self, size: int) -> str:
+        """Some random bytes as hexadecimal digits."""
+        return self.random.randbytes(size).hex()
+
+    def worker(self, name: str) -> Worker:
+        """A new thread for blocking work."""
+        return ThreadWorker(name)
+
+
+PRESENT = ContextVar("ionian.system", default=System())  # noqa: B039  # it has no state
+system = PRESENT.get

@@ -1,0 +1,234 @@
+"""A simulated run: some episodes of faults under load, in each of which an operator may act.
+
+The faults of an episode strike a minority of the nodes, or leave a majority able to talk. They
+last until every other node has served a write and a read, and a burst of writes has been quick.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from random import Random
+
+from impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError, described
+from impl.runtime.replica.replica import Replica
+from impl.runtime.replica.settings import Options
+from impl.runtime.roster import Lease
+from impl.runtime.testing.real_run import Outcome
+from impl.runtime.testing.virtual.faults import AT_ONCE, OF_A_NODE, OF_ALL, Faults
+from impl.runtime.testing.virtual.life import World
+from impl.runtime.testing.virtual.load import Load
+from impl.runtime.testing.virtual.loop import Stuck
+from impl.runtime.testing.virtual.network import FAST
+from impl.runtime.testing.virtual.nodes import Node, Nodes
+from impl.runtime.testing.virtual.store import Passenger, VirtualStore
+
+_DEEDS = ("hand-over", "members", "snapshot")
+KINDS = (*OF_A_NODE, *OF_ALL, *_DEEDS)
+MOST_NODES = 9
+_EPISODES = 2
+_RECOVERY = 20.0
+"""Seconds for the first answers in an episode. The election timeout is 1 s."""
+_BURST = 6
+_BURST_SECONDS = 5.0
+_LONGEST = 1000.0
+
+
+@dataclass(frozen=True)
+class Plan:
+    """A run. The seed chooses all the rest."""
+
+    seed: int = 0
+    nodes: int = 3
+    faults: tuple[str, ...] = KINDS
+    model: str = "register"
+    clients: int = 3
+    traces: Path | None = None
+    """A real folder."""
+    passenger: Callable[[], Passenger] | None = None
+    least_commands: int = 0
+
+
+class _Found(Exception):
+    """The run cannot go on."""
+
+
+def run(plan: Plan) -> Outcome:
+    """Simulate a run. Its history and its traces still have to be checked."""
+    world = World(plan.seed)
+    scenario = _Scenario(plan, world)
+    try:
+        world.loop.run(scenario.play())
+    except Stuck as error:
+        world.find(f"the event loop is stuck: {error}")
+    scenario.outcome.error = next(iter(world.findings), "")
+    scenario.outcome.story = world.story
+    return scenario.outcome
+
+
+class _Scenario:
+    def __init__(self, plan: Plan, world: World) -> None:
+        self._plan = plan
+        self._world = world
+        random = self._random = Random(f"faults of {plan.seed}")
+        self._ballast = random.choice((0, 0, 400_000)) if "slow" in plan.faults else 0
+        options = Options(
+            snapshot_bytes=random.choice((500, 3000, 50_000)),
+            lease=random.choice((None, None, Lease(random.choice((0.5, 1.5)), 0.05))),
+            record=plan.traces,
+            timeout=_RECOVERY,
+        )
+        self._nodes = Nodes(world, plan.nodes, self._make, options)
+        self._faults = Faults(world, self._nodes, random)
+        self._load = Load(world, self._nodes, plan.model, plan.seed)
+        self._outsiders: list[Node] = []
+        self.outcome = Outcome(self._load.history)
+
+    def _make(self, version: int) -> VirtualStore:
+        passenger = None if self._plan.passenger is None else self._plan.passenger()
+        return VirtualStore(version, self._ballast, passenger, self._world.find)
+
+    async def play(self) -> None:
+        nodes = self._nodes
+        try:
+            async with asyncio.timeout(_LONGEST):
+                await asyncio.gather(*map(nodes.start, nodes.members))
+                self._load.start(self._plan.clients)
+                await self._demand_service(nodes.members, "at the start")
+                for _ in range(_EPISODES):
+                    await self._episode()
+                await self._count()
+        except (_Found, ReplicaError, TimeoutError) as error:
+            self._world.find(str(error) if type(error) is _Found else described(error))
+        await nodes.end(*self._outsiders)
+        await self._load.end()
+
+    async def _count(self) -> None:
+        await self._load.end()
+        members = self._nodes.members
+        while len((await self._counts_at(members[0])).keys()) < self._plan.least_commands:
+            await asyncio.gather(*(self._demand(members[0], "at the end") for _ in range(20)))
+        for node in members:
+            self.outcome.counts[node.id] = await self._counts_at(node)
+
+    async def _counts_at(self, node: Node) -> dict[int, int]:
+        if node.replica is None:
+            raise _Found(f"node {node.id} does not run at the end")
+        return await node.call(lambda replica: replica.read(lambda s: dict(s.store.counts)))
+
+    # --- Episodes
+
+    def _draw(self, kinds: Sequence[str], chance: float) -> str:
+        """One of these kinds, if the plan has any; else empty."""
+        allowed = [kind for kind in kinds if kind in self._plan.faults]
+        return self._random.choice(allowed) if allowed and self._random.random() < chance else ""
+
+    def _draw_victims(self, kind: str) -> list[Node]:
+        members = self._random.sample(self._nodes.members, len(self._nodes.members))
+        leader = self._nodes.leader()
+        if self._random.random() < 0.4:
+            members.sort(key=lambda node: node is not leader)
+        most = min((len(members) - 1) // 2, 1 if kind == "versions" else MOST_NODES)
+        return members[: self._random.randint(1, most)] if kind and most else []
+
+    async def _episode(self) -> None:
+        of_all = self._draw(OF_ALL, 0.5)
+        kind = self._draw(OF_A_NODE, 0.6 if of_all else 0.95)
+        # No guard can know of a fault that has not shown yet.
+        deeds = [deed for deed in _DEEDS if deed != "members" or kind in ("", *AT_ONCE)]
+        deed = self._draw(deeds, 0.6)
+        victims = self._draw_victims(kind)
+        healthy = [node for node in self._nodes.members if node not in victims]
+        names = [name for name in (of_all, kind * bool(victims), deed) if name]
+        self.outcome.faults.update(names)
+        during = f"during {' and '.join(names) or 'no fault'}"
+        self._world.tell(f"{during}; victims: {[node.id for node in victims]}")
+
+        term = self._term()
+        if of_all:
+            await self._faults.strike_all(of_all)
+        for victim in victims:
+            await self._faults.strike(kind, victim, healthy)
+        await asyncio.sleep(self._random.choice((0, 0.1, 1.5)))
+        target = self._random.choice([*victims, *self._nodes.members])
+        acting = asyncio.create_task(self._act(deed, self._random.choice(healthy), target))
+        await asyncio.sleep(self._random.uniform(0, 0.5))
+        serving = [node for node in healthy if deed != "members" or node is not target]
+        await self._demand_service(serving, during)
+        if names == ["slow"] and self._term() > term:
+            raise _Found("a slow link alone has caused an election")
+
+        self._world.tell("all faults end")
+        acting.cancel()
+        await asyncio.wait([acting])
+        await self._faults.heal()
+        if deed == "members":
+            await self._replace(target)
+        await self._demand_service(self._nodes.members, f"after {during[7:]}", burst=0)
+
+    def _term(self) -> int:
+        return max(node.replica.status().term for node in self._nodes.members if node.replica)
+
+    async def _act(self, deed: str, caller: Node, target: Node) -> None:
+        """The operator does not know which nodes are well. The call may fail, but do no harm."""
+        calls: dict[str, Callable[[Replica[VirtualStore]], Awaitable[object]]] = {
+            "hand-over": lambda replica: replica.transfer_leadership(target.id, timeout=_LONGEST),
+            "members": lambda replica: replica.remove_member(target.id, timeout=_LONGEST),
+            "snapshot": lambda replica: replica.snapshot(timeout=_LONGEST),
+        }
+        if deed and caller.replica is not None and len(self._nodes.members) > 1:
+            self._world.tell(f"the operator calls {deed} at node {caller.id}, for {target.id}")
+            with suppress(NotApplied, OutcomeUnknown):
+                await caller.call(calls[deed])
+
+    async def _replace(self, old: Node) -> None:
+        """Whether or not its removal has happened, a new node takes its place."""
+        nodes = self._nodes
+        new = nodes.new()
+        self._outsiders += [old, new]
+        caller = self._random.choice([n for n in nodes.running() if n is not old] or [old])
+        await nodes.start(new)
+        address = new.members[new.id]
+        await caller.call(lambda replica: replica.replace_member(old.id, new.id, address))
+        nodes.members = [*(node for node in nodes.members if node is not old), new]
+        await nodes.close(old)
+
+    # --- Progress
+
+    async def _demand_service(self, nodes: Sequence[Node], when: str, burst: int = _BURST) -> None:
+        rate = self._world.network.rate
+        size = 0 if rate == FAST else int(rate * self._random.uniform(1.5, 3))
+        slack = 0 if rate == FAST else 3 * (size + self._ballast) / rate
+
+        async def serve(node: Node) -> None:
+            await self._demand(node, when, seconds=_RECOVERY + slack)
+            await self._demand(node, when, seconds=_RECOVERY + slack, write=False)
+
+        await _all([serve(node) for node in nodes])
+        if size:
+            await self._demand(self._random.choice(nodes), when, _RECOVERY + slack, size=size)
+        node = self._random.choice(nodes)
+        allowed = _BURST_SECONDS + slack + 6 * burst * self._world.network.delay
+        end = self._world.loop.now + allowed
+        for _ in range(burst):
+            await asyncio.sleep(0.05)
+            await self._demand(node, when, seconds=_RECOVERY + slack)
+        if self._world.loop.now > end:
+            raise _Found(f"{when}, {burst} writes at node {node.id} took over {allowed:.0f} s")
+
+    async def _demand(
+        self, node: Node, when: str, seconds: float = _RECOVERY, write: bool = True, size: int = 0
+    ) -> None:
+        if problem := await self._load.demand(node, write=write, seconds=seconds, size=size):
+            call = f"a write of {size} bytes" if size else "a write" if write else "a read"
+            raise _Found(f"{when}, node {node.id} did not serve {call}: {problem}")
+
+
+async def _all(calls: Sequence[Awaitable[None]]) -> None:
+    """Wait for all, and only then raise the first error."""
+    for outcome in await asyncio.gather(*calls, return_exceptions=True):
+        if outcome is not None:
+            raise outcome
