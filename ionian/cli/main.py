@@ -48,7 +48,7 @@ COMMANDS = {
         "linearize": "linearize.linearize",
         "latency": "latency.latency",
     },
-    "Run a service": {"serve": "serve.serve"},
+    "Run a service": {"serve": "serve.serve", "inspect": "inspecting.inspect"},
 }
 """The commands, grouped by the question that they answer. Each has its module in this folder, and its name there."""
 _PLACES = {name: place for commands in COMMANDS.values() for name, place in commands.items() if " " not in name}

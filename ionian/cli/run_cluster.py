@@ -18,6 +18,7 @@ from conformance.judging.describe import capitalized, describe_fault, name_nodes
 from conformance.judging.views import describe_node
 from impl.raft import TraceLines
 from impl.runtime.testing import real_run
+from impl.runtime.testing.virtual import run as virtual_run
 from impl.simulation.cluster import PROTOCOLS, Cluster
 from impl.simulation.faults import Fault
 from impl.simulation.history import Operation as ClientOperation
@@ -108,6 +109,8 @@ class Run:
 def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str, ...]:
     """Callback of `--faults`."""
     kinds = real_run.KINDS if ctx.params.get("real") is True else _KINDS
+    if ctx.params.get("virtual") is True:
+        kinds = virtual_run.KINDS
     names = {"all": kinds, "none": ()}.get(value, tuple(value.split(",")))
     for name in names:
         if name not in kinds:
@@ -129,6 +132,13 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
 @click.option("--model", type=click.Choice(list(MODELS)), default="register", show_default=True, help="What clients use: a register or a key-value store.")
 @click.option("--clients", type=click.IntRange(1, 10_000), default=5, show_default=True, metavar="N", help="Number of clients.")
 @click.option("--real", is_flag=True, is_eager=True, help=f"Run real processes on loopback, in real time (raft only). Its faults: {', '.join(real_run.KINDS)}.")
+@click.option(
+    "--virtual",
+    is_flag=True,
+    is_eager=True,
+    help="Run whole replicas on a simulated network and disk (raft only). "
+    f"Its faults: {', '.join(virtual_run.KINDS)}.",
+)
 @click.option("--kills", type=click.IntRange(min=1), metavar="N", help="With --real: go on until each run has killed this many processes.")
 @click.option("--full", is_flag=True, help="For a run that fails, also show the cluster's settings and all faults.")
 @output_option("--history", "history_file", help_text="Write the history of the last run, for `ionian linearize`.")
@@ -148,11 +158,15 @@ def run_cluster(
     ionian run raft --runs 100                    stops at the first failure
     ionian run raft --seed 7 --trace run.ndjson   writes what the nodes did
     ionian run raft --real                        kills real processes
+    ionian run raft --virtual --runs 100          simulates whole replicas
 
     Exit status: 0 all histories are linearizable; 1 one is not, a node failed, or clients were not served; 2 usage error;
     3 interrupted, or no client got a response.
     """  # noqa: D301  # \b is for click
     kills = asked.pop("kills", None) or 0
+    if asked.pop("virtual", False):
+        simulated = _virtual_plan(protocol, seed, model)
+        return run_real(simulated, runs, history_file, trace_file, json_file)
     if asked.pop("real", False):
         plan = real_run.Plan(seed, asked["nodes"], asked["seconds"], kills, asked["faults"], model, asked["clients"])
         _check_real_options(protocol, plan, {"--leases": asked["leases"], "--drift": asked["drift"] is not None, "--full": full})
@@ -181,6 +195,19 @@ def run_cluster(
     write_json(json_file, [run.to_json() for run in done])
     _print(console(), done, full, _next_command(done, history_file, trace_file))
     return done[-1].status
+
+
+def _virtual_plan(protocol: str, seed: int, model: str) -> virtual_run.Plan:
+    context = click.get_current_context()
+    asked = context.params
+    if protocol != "raft":
+        raise click.UsageError(f"--virtual: {protocol} has no runtime; only raft does", context)
+    for name in ("real", "kills", "seconds", "leases", "drift", "full"):
+        if context.get_parameter_source(name) is not ParameterSource.DEFAULT:
+            raise click.UsageError(f"--{name} does not go with --virtual; leave one out", context)
+    if asked["nodes"] > virtual_run.MOST_NODES:
+        raise click.UsageError(f"--nodes: --virtual runs at most {virtual_run.MOST_NODES}", context)
+    return virtual_run.Plan(seed, asked["nodes"], asked["faults"], model, asked["clients"])
 
 
 def _check_real_options(protocol: str, plan: real_run.Plan, simulated: dict[str, bool]) -> None:

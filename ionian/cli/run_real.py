@@ -1,20 +1,24 @@
-"""`ionian run raft --real`: run processes under faults, and check their history and their trace."""
+"""`ionian run raft --real` and `--virtual`: run replicas, and check their history and trace."""
 
 from __future__ import annotations
 
 import asyncio
+import logging
 import shutil
 import tempfile
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import TypeAlias
 
 from rich.console import Console
 from rich.text import Text
 
+from impl.runtime.tasks import logger
 from impl.runtime.testing import real_run
-from impl.runtime.testing.real_run import Outcome, Plan
+from impl.runtime.testing.real_run import Outcome
+from impl.runtime.testing.virtual import run as virtual_run
 from impl.simulation.history import to_text
 from ionian.cli.files import write_json
 from ionian.report.check import console, put, verdict_line
@@ -30,6 +34,9 @@ from model_check.traces.ionian.merge import merge
 from model_check.traces.validate import check_trace
 from model_check.traces.verdict import Result as TraceResult
 
+Plan: TypeAlias = real_run.Plan | virtual_run.Plan
+
+_STORY = "story.txt"
 _HISTORY = "history.ndjson"
 _TRACE = "trace.ndjson"
 _SEARCH_SECONDS = 600
@@ -80,7 +87,7 @@ def run_real(
     trace_file: Path | None,
     json_file: Path | None,
 ) -> int:
-    """Run until one run fails. Its files are kept, since no seed repeats it. Returns the status."""
+    """Run until one run fails, and keep its files. Returns the status."""
     done: list[_Run] = []
     with live(console(stderr=True), Text, "starting the nodes") as progress:
         for seed in range(plan.seed, plan.seed + runs):
@@ -95,13 +102,25 @@ def run_real(
             if EXIT_STATUS[done[-1].verdict]:
                 break
             shutil.rmtree(root)
+            done[-1].outcome.story.clear()
     write_json(json_file, [run.to_json() for run in done])
     status = EXIT_STATUS[done[-1].verdict]
     if status:
-        _print_failure(console(), done)
+        _print_failure(console(), plan, done)
     else:
         _print_success(console(), plan, done)
     return status
+
+
+def _simulate(plan: virtual_run.Plan, root: Path) -> Outcome:
+    level = logger.level
+    logger.setLevel(logging.INFO)  # the story then has the leaders and the connections
+    try:
+        outcome = virtual_run.run(replace(plan, traces=root / "traces"))
+    finally:
+        logger.setLevel(level)
+    write_file(root / _STORY, "".join(f"{line}\n" for line in outcome.story))
+    return outcome
 
 
 def _run(plan: Plan, root: Path, progress: Callable[[str], object]) -> _Run:
@@ -109,7 +128,10 @@ def _run(plan: Plan, root: Path, progress: Callable[[str], object]) -> _Run:
         faults = counted(outcome.faults.total(), "fault")
         progress(f"seed {plan.seed}: {faults}, {counted(outcome.kills, 'kill')}")
 
-    run = _Run(plan.seed, root, asyncio.run(real_run.run(plan, root, show)))
+    if isinstance(plan, virtual_run.Plan):
+        run = _Run(plan.seed, root, _simulate(plan, root))
+    else:
+        run = _Run(plan.seed, root, asyncio.run(real_run.run(plan, root, show)))
     files = [file for file in sorted(root.glob("traces/*")) if file.stat().st_size]
     if not run.outcome.history or not files:
         return run
@@ -133,20 +155,30 @@ def _operations(runs: Sequence[_Run]) -> dict[str, int]:
 
 def _print_success(out: Console, plan: Plan, done: Sequence[_Run]) -> None:
     runs = counted(len(done), "run")
-    out.print(verdict_line("linearizable", f"{runs} of real processes: no command was lost or doubled"))
+    judged = f"{runs} of {_subject(plan)}: no command was lost or doubled"
+    out.print(verdict_line("linearizable", judged))
     faults = sum((run.outcome.faults for run in done), Counter[str]())
     kinds = ", ".join(f"{kind} {number(faults[kind])}" for kind in plan.faults) or "none"
     kills = counted(sum(run.outcome.kills for run in done), "kill")
-    put(out, f"covered: {counted(plan.nodes, 'node')}, {kills}; afterwards, clients were served", 0)
+    is_real = isinstance(plan, real_run.Plan)
+    served = f", {kills}; afterwards," if is_real else "; during each fault and after it,"
+    put(out, f"covered: {counted(plan.nodes, 'node')}{served} clients were served", 0)
     put(out, f"faults: {kinds}", 0)
     outcomes = [f"{number(found)} {words}" for words, found in _operations(done).items()]
     put(out, f"client operations: {', '.join(outcomes)}", 0)
     events = sum(run.trace.valid_events for run in done if run.trace)
     put(out, f"trace: {counted(events, 'event')} match the spec", 0)
-    put(out, "not covered: power loss (a kill loses no unsynced data), other timings", 0)
+    if is_real:
+        put(out, "not covered: power loss (a kill loses no unsynced data), other timings", 0)
+    else:
+        put(out, "not covered: TLS, races between threads, the time that computing takes", 0)
 
 
-def _print_failure(out: Console, done: Sequence[_Run]) -> None:
+def _subject(plan: Plan) -> str:
+    return "real processes" if isinstance(plan, real_run.Plan) else "simulated replicas"
+
+
+def _print_failure(out: Console, plan: Plan, done: Sequence[_Run]) -> None:
     run = done[-1]
     if run.history is not None and EXIT_STATUS[run.history.verdict]:
         print_result(out, run.history)
@@ -156,8 +188,9 @@ def _print_failure(out: Console, done: Sequence[_Run]) -> None:
         for finding in run.findings[:5]:
             put(out, finding, 0, style="bold")
         findings = counted(len(run.findings), "finding")
-        out.print(verdict_line("diverges", f"real processes: {findings} (seed {run.seed})"))
+        out.print(verdict_line("diverges", f"{_subject(plan)}: {findings} (seed {run.seed})"))
     elif run.history is None:
         runs = counted(len(done) - 1, "run")
         out.print(verdict_line("undecided", f"interrupted after {runs}; no violation found in these"))
-    out.print(Text(f"The folders, logs and traces of this run are in {run.root}"), soft_wrap=True)
+    kept = "folders, logs" if isinstance(plan, real_run.Plan) else f"story (see {_STORY})"
+    out.print(Text(f"The {kept} and traces of this run are in {run.root}"), soft_wrap=True)

@@ -10,6 +10,7 @@ from spec.language import IonianError
 
 _MARKS = {"spec": "language", "impl": "raft"}
 """The packages that users edit. Each has a folder that distinguishes it from other packages of the same name."""
+_WITHOUT_SPEC = ("linearize", "serve", "inspect")
 
 
 def check_sources() -> None:
@@ -28,7 +29,8 @@ def check_sources() -> None:
 def elsewhere(command: Sequence[str]) -> str:
     """The folder that a command has checked, such as `spec/ in FOLDER`. Empty for the current folder, and for a spec that is named by its path."""
     # Histories and servers need no spec.
-    own = not command or command[0] in ("linearize", "serve") or any(".py" in argument or argument in ("-h", "--help", "--version") for argument in command)
+    own = not command or command[0] in _WITHOUT_SPEC
+    own = own or any(".py" in word or word in ("-h", "--help", "--version") for word in command)
     if own or any(_copies(Path.cwd())):
         return ""
     packages = ["impl"] if command[0] in ("run", "latency") else ["spec", "impl"] if command[:2] == ["refine", "impl"] else ["spec"]

@@ -62,6 +62,11 @@ class Endpoints:
         return connection
 
 
+def is_address(text: str) -> bool:
+    """Whether a text has the form HOST:PORT."""
+    return _ADDRESS.fullmatch(text) is not None
+
+
 def _is_loopback(host: str) -> bool:
     try:
         return ipaddress.ip_address(host).is_loopback

@@ -79,13 +79,17 @@ BUGS = {
 }
 
 
+def plant(patch, function, right, wrong):
+    source, planted = textwrap.dedent(inspect.getsource(function)), {}
+    assert source.count(right) == 1
+    exec(source.replace(right, wrong), function.__globals__, planted)
+    patch.setattr(function, "__code__", planted[function.__name__].__code__)
+
+
 @pytest.mark.planted
 @pytest.mark.parametrize("bug", BUGS)
 def test_a_planted_bug_is_found(tmp_path, monkeypatch, bug):
     function, right, wrong, scenario, finding = BUGS[bug]
-    source, planted = textwrap.dedent(inspect.getsource(function)), {}
-    assert source.count(right) == 1
-    exec(source.replace(right, wrong), function.__globals__, planted)
-    monkeypatch.setattr(function, "__code__", planted[function.__name__].__code__)
+    plant(monkeypatch, function, right, wrong)
     with pytest.raises((AssertionError, DamagedFile), match=finding):
         run(scenario, tmp_path, patch=monkeypatch)

@@ -16,7 +16,7 @@ from impl.simulation.history import Operation
 from impl.simulation.machines import Value
 from impl.simulation.workload import READS, Requests, Workload
 
-_THINK = 0.25
+_THINK = 0.4
 """The mean time between a client's operations, in seconds."""
 
 

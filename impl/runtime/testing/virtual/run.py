@@ -45,7 +45,7 @@ class Plan:
     nodes: int = 3
     faults: tuple[str, ...] = KINDS
     model: str = "register"
-    clients: int = 3
+    clients: int = 5
     traces: Path | None = None
     """A real folder."""
     passenger: Callable[[], Passenger] | None = None
