@@ -155,6 +155,20 @@ def test_a_read_may_be_answered_before_the_commit_index_rises():
     assert answer.read_index > c.hosts[1].node.commit_index
 
 
+def test_a_lease_may_be_renewed_before_the_commit_index_rises():
+    c = Cluster(3, election_ticks=20, pre_vote=False, lease_ticks=4, max_drift=0)
+    c.pause(5)
+    c.elect(1)
+    c.pause(5)
+    c.propose(1)
+    with Replacement("later", "replication.handle_append_reply", keeping("commit_index")).in_place():
+        round_trip(c, 1, 2)
+    c.read(1)
+    c.begin(1)
+    (answer,) = c.hosts[1].writing.read_states
+    assert answer.read_index < c.hosts[1].node.log.last_index
+
+
 def test_a_read_must_not_wait_for_an_entry_that_no_quorum_holds():
     c = Cluster(3, election_ticks=2, pre_vote=False)
     c.elect(1)

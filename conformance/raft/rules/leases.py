@@ -44,7 +44,13 @@ class Lease:
             wrong = f"{self._name} commits {waited:.2f} ticks after it saw its last old entry"
             raise WrongEvent(f"{wrong}, whose lease may last for {self._wait:.2f}", _WAIT)
 
-    def left(self, now: float, view: View) -> float:
-        """For how many ticks a leader's lease lasts. It is negative if there is none."""
+    def left(self, now: float, view: View, decided: int = 0) -> float:
+        """For how many ticks a leader's lease lasts. It is negative if there is none.
+
+        A leader that has committed in its term may renew its lease by a later entry that a quorum
+        holds, up to `decided`, before it raises its commit index. Every later leader has it.
+        """
         made = self._made.get((view.current_term, view.commit_index), -inf)
+        if made > -inf:
+            made = max(made, self._made.get((view.current_term, decided), -inf))
         return made + self._duration - now

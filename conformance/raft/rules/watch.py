@@ -149,5 +149,5 @@ class Watch:
             self._acknowledgements.note(event.host, self._host.disk.storage.last_index())
             decided = self._acknowledgements.decided(self._change.members)
             reads.highest_commit = max(reads.highest_commit, decided)
-            left = -inf if event.now is None else self._lease.left(event.now, view)
+            left = -inf if event.now is None else self._lease.left(event.now, view, decided)
             reads.note_leader(event.host, view, self._change.members, left)
