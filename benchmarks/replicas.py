@@ -5,6 +5,9 @@ from __future__ import annotations
 import asyncio
 import math
 import multiprocessing
+import pickle
+import sys
+import tarfile
 import time
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass
@@ -15,7 +18,7 @@ from typing import Any, Self
 
 import psutil
 
-from benchmarks.page import BenchmarkError
+from benchmarks.page import ROOT, BenchmarkError
 from impl.runtime.testing.ports import reserve_address
 from ionian import Replica, Status
 
@@ -24,20 +27,22 @@ ELECTION_TIMEOUT = 1.0
 VALUE_BYTES = 200
 LONGEST = 600
 SPAWN = multiprocessing.get_context("spawn")
+RELEASE = "195e72b9"
+_ARCHIVE = ROOT / "tests" / "data" / "stored" / RELEASE / "impl.tar.xz"
 
 
 class Store:
-    """It counts commands. A number adds so many keys."""
+    """It counts commands. A number adds so many keys; a negative one, so many small dicts."""
 
     def __init__(self) -> None:
         self.total = 0
-        self.values: dict[int, bytes] = {}
+        self.values: dict[int, object] = {}
 
     def apply(self, command: bytes | int) -> int:
         """Count a command."""
         if type(command) is int:
-            for key in range(len(self.values), len(self.values) + command):
-                self.values[key] = key.to_bytes(VALUE_BYTES)
+            for key in range(len(self.values), len(self.values) + abs(command)):
+                self.values[key] = key.to_bytes(VALUE_BYTES) if command > 0 else _small_dict(key)
         self.total += 1
         return self.total
 
@@ -48,6 +53,18 @@ class Store:
     def restore(self, state: Any) -> None:
         """Take the state."""
         self.total, self.values = state
+
+
+def _small_dict(key: int) -> object:
+    return {"name": f"user {key}", "visits": key % 1000, "is_active": True}
+
+
+@dataclass(frozen=True)
+class Wait:
+    """A call, by the machine's monotonic clock."""
+
+    began: float
+    ended: float
 
 
 @dataclass
@@ -84,10 +101,46 @@ class Node:
             found.append(time.perf_counter() - began)
         return found
 
+    async def snapshot(self) -> float:
+        """The processor seconds of a snapshot, with its file."""
+        began = time.process_time()
+        await self.replica.snapshot()
+        return time.process_time() - began
 
-def _serve(pipe: Connection, node: int, members: dict[int, str], folder: Path) -> None:
+    async def backup(self, file: str) -> float:
+        """The same for a backup, which has the same form. The release has no snapshot on demand."""
+        began = time.process_time()
+        await self.replica.backup(file)
+        return time.process_time() - began
+
+    async def pickle(self) -> float:
+        """The processor seconds in which pickle encodes the same state, in memory."""
+
+        def measure(store: Store) -> float:
+            began = time.process_time()
+            pickle.dumps(store.snapshot(), pickle.HIGHEST_PROTOCOL)
+            return time.process_time() - began
+
+        return await self.replica.read(measure)
+
+    async def silences(self) -> list[Wait]:
+        """Take a snapshot. Returns the stale reads meanwhile."""
+        taking = asyncio.create_task(self.replica.snapshot())
+        found = []
+        while not taking.done():
+            began = time.monotonic()
+            await self.replica.read(lambda _: None, stale=True)
+            found.append(Wait(began, time.monotonic()))
+            await asyncio.sleep(0.02)
+        await taking
+        return found
+
+
+def _serve(
+    pipe: Connection, node: int, members: dict[int, str], folder: Path, further: dict[str, Any]
+) -> None:
     async def main() -> None:
-        options = {"timeout": LONGEST, "election_timeout": ELECTION_TIMEOUT}
+        options = {"timeout": LONGEST, "election_timeout": ELECTION_TIMEOUT} | further
         async with Replica(Store(), id=node, members=members, folder=folder, **options) as replica:
             while True:
                 method, arguments = await asyncio.to_thread(pipe.recv)
@@ -98,11 +151,24 @@ def _serve(pipe: Connection, node: int, members: dict[int, str], folder: Path) -
 
 
 class Cluster(ExitStack):
-    """The processes. Their folders are in the system's temporary folder (TMPDIR)."""
+    """The processes. Their folders are in the system's temporary folder (TMPDIR).
+
+    With `of_release`, they run the code of RELEASE. `options` are further ones of each replica.
+    """
+
+    def __init__(self, *, of_release: bool = False, **options: Any) -> None:
+        super().__init__()
+        self._of_release = of_release
+        self._options = options
+        self.members = {node: reserve_address(self) for node in (1, 2, 3)}
+        self.behind: dict[int, str] = {}
+        """Where a node listens if a relay has its address."""
 
     def __enter__(self) -> Self:
         self.root = Path(self.enter_context(TemporaryDirectory(prefix="ionian-benchmark-")))
-        self.members = {node: reserve_address(self) for node in (1, 2, 3)}
+        if self._of_release:
+            with tarfile.open(_ARCHIVE) as archive:
+                archive.extractall(self.root / RELEASE, filter="data")
         self._pipes: dict[int, Connection] = {}
         self._processes: dict[int, multiprocessing.Process] = {}
         for node in self.members:
@@ -113,9 +179,14 @@ class Cluster(ExitStack):
     def start(self, node: int) -> None:
         """Start a process."""
         self._pipes[node], theirs = SPAWN.Pipe()
-        arguments = (theirs, node, self.members, self.root / str(node))
+        options = self._options | {"listen": self.behind.get(node)}
+        arguments = (theirs, node, self.members, self.root / str(node), options)
         self._processes[node] = SPAWN.Process(target=_serve, args=arguments, daemon=True)
-        self._processes[node].start()
+        sys.path.insert(0, str(self.root / RELEASE))  # the child takes over this list
+        try:
+            self._processes[node].start()
+        finally:
+            del sys.path[0]
         theirs.close()
 
     def kill(self, node: int) -> None:
@@ -125,11 +196,16 @@ class Cluster(ExitStack):
 
     def ask(self, node: int, method: str, *arguments: object) -> Any:
         """Call a method of `Node`."""
+        return self.ask_all([node], method, *arguments)[0]
+
+    def ask_all(self, nodes: list[int], method: str, *arguments: object) -> list[Any]:
+        """The same at several nodes at once."""
         try:
-            self._pipes[node].send((method, arguments))
-            return self._pipes[node].recv()
+            for node in nodes:
+                self._pipes[node].send((method, arguments))
+            return [self._pipes[node].recv() for node in nodes]
         except (EOFError, OSError):
-            raise BenchmarkError(f"node {node} has ended") from None
+            raise BenchmarkError("a node has ended") from None
 
     def leader(self) -> int:
         """The leader, once all nodes have caught up."""

@@ -1,6 +1,6 @@
 """`python -m benchmarks.runtime [ROW ...] [--quick | --write]`: `Replica` in three processes.
 
-The rows are rate, latency, failover, growth and snapshot; by default all.
+The rows are rate, latency, failover, growth, snapshot, dicts and link; by default all.
 PySyncObj takes part if it is installed. It runs with and without batches, and the better rate
 counts. The round trip is between two processes with blocking sockets; the fsync follows an append,
 with no other writer. The disk is that of `TMPDIR`.
@@ -17,11 +17,22 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import partial
+from itertools import combinations, product
 from statistics import median
 
 from benchmarks import pysyncobj_peer
 from benchmarks.page import PERFORMANCE, BenchmarkError, Figures, Row, print_targets, publish, table, target
-from benchmarks.replicas import COMMAND, ELECTION_TIMEOUT, LONGEST, SPAWN, VALUE_BYTES, Cluster
+from benchmarks.replicas import (
+    COMMAND,
+    ELECTION_TIMEOUT,
+    LONGEST,
+    RELEASE,
+    SPAWN,
+    VALUE_BYTES,
+    Cluster,
+    Wait,
+)
+from benchmarks.slow_links import SlowLinks
 
 _PAGE = """\
 ## Replicas
@@ -30,6 +41,7 @@ _PAGE = """\
 
 Three processes on loopback share the cores and one disk, with default options, and sync every write. Commands have 16 bytes, and are
 submitted in the leader's process. PySyncObj, a Raft library for Python, writes nothing to disk here.
+A cluster with the code of commit 195e72b9 takes turns with the present one.
 
 {rows}
 """
@@ -48,20 +60,47 @@ class Found(Figures):
         self.targets += target(aim, [("", f"{figure:.2f}", met)])
 
 
+@dataclass
+class _Load:
+    """What one cluster has done in all its turns."""
+
+    commands: int = 0
+    seconds: float = 0
+    processor_seconds: float = 0
+    memory: int = 0
+
+    def add(self, cluster: Cluster, window: int, seconds: float) -> None:
+        leader = cluster.leader()
+        used = cluster.processor_seconds()
+        began = time.perf_counter()
+        self.commands += cluster.ask(leader, "load", window, seconds)
+        self.seconds += time.perf_counter() - began
+        self.processor_seconds += cluster.processor_seconds() - used
+        self.memory = max(self.memory, cluster.memory())
+
+    @property
+    def rate(self) -> float:
+        return self.commands / self.seconds
+
+
 def rate(found: Found) -> None:
-    """Commands a second, beside PySyncObj."""
-    seconds = 0.2 if found.quick else 5
+    """Commands a second, in turns with the release, and beside PySyncObj."""
+    turns, seconds = (1, 0.2) if found.quick else (8, 1)
     for window in (64, 1024):
-        with Cluster() as cluster:
-            leader = cluster.leader()
-            used = cluster.processor_seconds()
-            began = time.perf_counter()
-            done = cluster.ask(leader, "load", window, seconds)
-            ours = done / (time.perf_counter() - began)
-            cost = (cluster.processor_seconds() - used) / done * 1e6
-        figure = f"{ours:,.0f} commands/s; {cost:.0f} µs of processor time each, on all nodes"
+        ours, released = _Load(), _Load()
+        with Cluster() as cluster, Cluster(of_release=True) as release:
+            for _ in range(turns):
+                ours.add(cluster, window, seconds)
+                released.add(release, window, seconds)
+        cost = ours.processor_seconds / ours.commands * 1e6
+        figure = f"{ours.rate:,.0f} commands/s; {cost:.0f} µs of processor time each, on all nodes"
         found.rows.append((f"{window:,} outstanding", figure))
-        peer = partial(_peer, found, window, seconds, ours)
+        speed, memory = ours.rate / released.rate, ours.memory / released.memory
+        ratios = f"{speed:.2f} times its rate, {memory:.2f} times its memory"
+        found.rows.append((f"beside {RELEASE}, {window:,} outstanding", ratios))
+        found.aim(f"{window} outstanding: 0.9 of the rate of {RELEASE}", speed, speed >= 0.9)
+        found.aim(f"{window} outstanding: at most 1.2 times its memory", memory, memory <= 1.2)
+        peer = partial(_peer, found, window, min(5, turns * seconds), ours.rate)
         found.attempt("PySyncObj", peer, pysyncobj_peer.missing())
 
 
@@ -74,22 +113,33 @@ def _peer(found: Found, window: int, seconds: float, ours: float) -> None:
 
 
 def latency(found: Found) -> None:
-    """One command at a time, in turns with its two unavoidable parts."""
-    commands, trips, syncs = [], [], []
-    with Cluster() as cluster, _echo() as link, (cluster.root / "probe").open("ab", 0) as file:
+    """One command at a time, in turns with the release and with its two unavoidable parts."""
+    commands, released, trips, syncs = [], [], [], []
+    used = 0.0
+    with (
+        Cluster() as cluster,
+        Cluster(of_release=True) as release,
+        _echo() as link,
+        (cluster.root / "probe").open("ab", 0) as file,
+    ):
         leader = cluster.leader()
-        used = cluster.processor_seconds()
         for _ in range(1 if found.quick else 10):
+            used -= cluster.processor_seconds()
             commands += cluster.ask(leader, "latencies", 200)
+            used += cluster.processor_seconds()
+            released += release.ask(release.leader(), "latencies", 200)
             trips += _times(lambda: (link.send(COMMAND), link.recv(100)))
             syncs += _times(lambda: (file.write(COMMAND), os.fsync(file.fileno())))
-        cost = (cluster.processor_seconds() - used) / len(commands) * 1e3
+    cost = used / len(commands) * 1e3
     ours, trip, sync = (1e3 * median(times) for times in (commands, trips, syncs))
     ratio = ours / (trip + sync)
     parts = f"{ratio:.1f} times a round trip ({trip:.2f} ms) plus an fsync ({sync:.2f} ms)"
     figure = f"{ours:.2f} ms: {parts}; {cost:.2f} ms of processor time on all nodes"
     found.rows.append(("1 outstanding, median", figure))
     found.aim("1 outstanding: at most 1.5 times (round trip + fsync)", ratio, ratio <= 1.5)
+    share = median(commands) / median(released)
+    found.rows.append((f"beside {RELEASE}, 1 outstanding", f"{share:.2f} times its time"))
+    found.aim(f"1 outstanding: 0.75 of the time of {RELEASE}", share, share <= 0.75)
 
 
 def _times(work: Callable[[], object]) -> Iterator[float]:
@@ -177,7 +227,53 @@ def snapshot(found: Found) -> None:
     found.aim("a large snapshot causes no election", elections, elections == 0)
 
 
-ROWS = {row.__name__: row for row in (rate, latency, failover, growth, snapshot)}
+def dicts(found: Found) -> None:
+    """A snapshot of small dicts, beside pickle and the release. Then all nodes want one at once."""
+    keys = 10_000 if found.quick else 1_000_000
+    with Cluster(snapshot_bytes=1 << 40) as cluster:
+        leader = _fill(cluster, keys)
+        ours = cluster.ask(leader, "snapshot")
+        pickled = cluster.ask(leader, "pickle")
+        cluster.ask(leader, "latencies", 1)
+        silence = _longest_without_majority(cluster.ask_all(list(cluster.members), "silences"))
+    with Cluster(of_release=True, snapshot_bytes=1 << 40) as release:
+        released = release.ask(_fill(release, keys), "backup", str(release.root / "backup"))
+    ratios = f"{ours / pickled:.2f} times pickle's, {ours / released:.2f} times that of {RELEASE}"
+    what = f"a snapshot of {keys:,} small dicts"
+    found.rows.append((what, f"{ours:.2f} s of processor time: {ratios}"))
+    found.rows.append(("all three take one: the longest silence of two", f"{silence:.2f} s"))
+    found.aim("a snapshot: at most 1.5 times pickle's time", ours / pickled, ours <= 1.5 * pickled)
+    found.aim("a majority answers throughout; seconds without", silence, silence < ours / 4)
+
+
+def _fill(cluster: Cluster, keys: int) -> int:
+    cluster.ask(cluster.leader(), "latencies", keys // 2000, -2000)
+    return cluster.leader()
+
+
+def _longest_without_majority(waits: list[list[Wait]]) -> float:
+    """The longest overlap of the stale reads of two nodes."""
+    pairs = (pair for one, other in combinations(waits, 2) for pair in product(one, other))
+    return max(0, *(min(a.ended, b.ended) - max(a.began, b.began) for a, b in pairs))
+
+
+def link(found: Found) -> None:
+    """One large command, with a relay of 16 Mbit/s before each node."""
+    size, rate = (400_000 if found.quick else 4_000_000), 2e6
+    cluster = Cluster()
+    with SlowLinks(cluster, rate), cluster:
+        leader = cluster.leader()
+        term = cluster.ask(leader, "status").term
+        (seconds,) = cluster.ask(leader, "latencies", 1, bytes(size))
+        elections = max(cluster.ask(node, "status").term for node in cluster.members) - term
+    ratio = seconds / (size / rate)
+    figure = f"{seconds:.2f} s, {ratio:.2f} times its transfer; {elections} elections"
+    found.rows.append((f"a command of {size / 1e6:g} MB at 16 Mbit/s", figure))
+    is_met = ratio <= 2 and not elections
+    found.aim("it takes at most 2 times its transfer, with no election", ratio, is_met)
+
+
+ROWS = {row.__name__: row for row in (rate, latency, failover, growth, snapshot, dicts, link)}
 
 
 def _page(names: Sequence[str], quick: bool) -> tuple[str, bool]:

@@ -1,27 +1,41 @@
 """docs/use-raft.md, done as a reader would do it."""
 
 import dataclasses
+import json
 import os
 import re
+import select
 import shutil
 import subprocess
 import sys
-from contextlib import ExitStack
+import time
+from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
 from pathlib import Path
+from urllib.request import ProxyHandler, build_opener
 
 import pytest
 
 import ionian
 from impl.runtime.replica.settings import Options, Settings
 from impl.runtime.testing.ports import reserve_address
+from ionian import objects
+from tests.impl.runtime.clusters import PATIENCE
 from tests.impl.runtime.test_planted import BUGS
 
 ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs" / "use-raft.md").read_text(encoding="utf-8")
+OBJECTS = (ROOT / "docs" / "clients-and-objects.md").read_text(encoding="utf-8")
 
 
-def blocks(language):
-    return re.findall(rf"```{language}\n(.*?)```", PAGE, flags=re.DOTALL)
+def blocks(language, page=PAGE):
+    return re.findall(rf"```{language}\n(.*?)```", page, flags=re.DOTALL)
+
+
+def on_free_ports(text):
+    with ExitStack() as stack:
+        free = {address: reserve_address(stack) for address in re.findall(r"127.0.0.1:\d+", text)}
+    return re.sub(r"127.0.0.1:\d+", lambda found: free[found[0]], text)
 
 
 def follow_the_terminals(python, folder, environment):
@@ -60,12 +74,24 @@ def test_the_counter(tmp_path):
 
 
 @pytest.mark.long
-def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path):
+@pytest.mark.parametrize("is_small", [False, True], ids=["whole", "with msgspec alone"])
+def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path, is_small):
     environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"} | {"PIP_NO_COMPILE": "0"}
     checkout = shutil.copytree(ROOT, tmp_path / "checkout", ignore=shutil.ignore_patterns(".*", "tests", "build"))
-    subprocess.run(blocks("sh")[0], shell=True, cwd=checkout, env=environment, check=True)
+    (small,) = re.findall(r"`(pip install --no-deps .*?)`", PAGE)
+    command = blocks("sh")[0].replace("pip install .", small) if is_small else blocks("sh")[0]
+    subprocess.run(command, shell=True, cwd=checkout, env=environment, check=True)
     shutil.rmtree(checkout)
-    follow_the_terminals(tmp_path / "demo/.venv/bin/python", tmp_path / "demo", environment)
+    programs = tmp_path / "demo/.venv/bin"
+    if is_small:
+        run = partial(subprocess.run, cwd=tmp_path, env=environment, text=True, capture_output=True)
+        installed = run([programs / "pip", "list", "--format=freeze"]).stdout
+        assert set(re.findall(r"(.*)==", installed)) - {"pip", "setuptools"} == {"ionian", "msgspec"}
+        everything = "\n".join([*blocks("python"), "test_counter()", *blocks("python", OBJECTS)])
+        assert run([programs / "python", "-c", on_free_ports(everything)]).stderr == ""
+        refusal = run([programs / "ionian", "list"])
+        assert (refusal.returncode, "without --no-deps" in refusal.stderr) == (2, True)
+    follow_the_terminals(programs / "python", tmp_path / "demo", environment)
 
 
 def count_on_after_a_kill(tmp_path, option=""):
@@ -101,6 +127,53 @@ def test_the_programs(tmp_path, monkeypatch):
     names = {"__name__": "page"}
     exec("\n".join(blocks("python")), names)
     names["test_counter"]()
+    exec(on_free_ports("\n".join(blocks("python", OBJECTS))), names)
+
+
+@contextmanager
+def three_processes(example, most_lines, folder):
+    program = on_free_ports((ROOT / "examples" / example).read_text(encoding="utf-8"))
+    assert len([line for line in program.splitlines() if line]) <= most_lines
+    options = {"cwd": folder, "env": os.environ | {"PYTHONPATH": str(ROOT)}, "stdout": subprocess.PIPE, "text": True}
+    with ExitStack() as stack:
+        nodes = [stack.enter_context(subprocess.Popen([sys.executable, "-c", program, n], **options)) for n in "123"]
+        for node in nodes:
+            stack.callback(node.kill)
+        yield nodes, re.findall(r"127.0.0.1:\d+", program)
+
+
+@pytest.mark.slow
+def test_the_scheduled_job_survives_the_kill_of_its_holder(tmp_path):
+    with three_processes("scheduled_job.py", 13, tmp_path) as (nodes, _):
+        tokens = []
+        for is_first in (True, False):
+            (ready, *_), _, _ = select.select([node.stdout for node in nodes], [], [], PATIENCE)
+            tokens.append(int(ready.readline().split()[-1]))
+            if is_first:
+                nodes.pop([node.stdout for node in nodes].index(ready)).kill()
+        assert tokens[0] < tokens[1]
+
+
+def ask(url, data=None):
+    end = time.monotonic() + PATIENCE
+    while True:
+        with suppress(OSError), build_opener(ProxyHandler({})).open(url, data, PATIENCE) as answer:
+            if (value := json.load(answer).popitem()[1]) is not None:
+                return value
+        assert time.monotonic() < end
+        time.sleep(0.1)
+
+
+@pytest.mark.slow
+def test_the_job_queue_loses_no_job_in_a_kill(tmp_path):
+    with three_processes("job_queue.py", 52, tmp_path) as (nodes, addresses):
+        urls = [f"http://{address}/jobs" for address in addresses[3:6]]
+        for url in urls:
+            ask(f"{url}/{ask(url, b'all run')}")
+        ids = {ask(urls[0], word.encode()): word for word in ("a", "b", "c", "d")}
+        time.sleep(0.2)  # each worker has a job now
+        nodes[0].kill()
+        assert [ask(f"{urls[1]}/{job}") for job in ids] == ["A", "B", "C", "D"]
 
 
 def test_all_options_methods_and_names_are_described():
@@ -108,5 +181,7 @@ def test_all_options_methods_and_names_are_described():
     for option in Options.__optional_keys__:
         assert f"| `{option}` | `{defaults[option]!r}` |".replace("'", '"') in PAGE
     names = {name for name in (*vars(ionian.Replica), *ionian._RUNTIME) if name[0] != "_"}
-    assert names - set(re.findall(r"\w+", PAGE)) == set()
+    for kind in (ionian.BlockingClient, objects.Dict, objects.Queue, objects.Lock):
+        names |= {name for name in vars(kind) if name[0] != "_"}
+    assert {*names, *objects.__all__} - set(re.findall(r"\w+", PAGE + OBJECTS)) == set()
     assert f"[{len(BUGS)} planted bugs]" in PAGE

@@ -26,8 +26,14 @@ async def test_a_folder_of_a_running_or_damaged_node(cluster, capsys):
     folder = cluster.folder(1)
     status, text = await inspect(capsys, folder, "--json", cluster.root / "found.json")
     members = f"voter 1: {cluster.addresses[1]} learner 4: {cluster.addresses[4]}"
-    assert text == f"node 1 of the cluster 'blue\\x1b': term 1, voted for node 1 {members} snapshot: up to index 2 log: indexes 3 to 3 damage: none"
-    assert (status, json.loads((cluster.root / "found.json").read_text())["stored"]["learners"]) == (0, [4])
+    assert (
+        text
+        == f"node 1 of the cluster 'blue\\x1b': term 1, voted for node 1 {members} snapshot: up to index 2 log: indexes 3 to 3 damage: none"
+    )
+    assert (
+        status,
+        json.loads((cluster.root / "found.json").read_text())["stored"]["learners"],
+    ) == (0, [4])
 
     await cluster.kill(1)
     (snapshot,) = folder.glob("snapshot-*")
@@ -50,13 +56,27 @@ async def test_a_folder_of_a_running_or_damaged_node(cluster, capsys):
 async def test_a_running_node(cluster, capsys, with_tls):
     authority = trustme.CA()
     tls = certified(cluster.folder("tls"), authority, authority)
-    flags = ["--certificate", tls.certificate, "--key", tls.key, "--authority", tls.authority] * with_tls
+    flags = [
+        "--certificate",
+        tls.certificate,
+        "--key",
+        tls.key,
+        "--authority",
+        tls.authority,
+    ] * with_tls
     await cluster.start(1, 2, tls=tls if with_tls else None)
     await cluster[2].submit(1)
     await until(lambda: 1 not in cluster[2].status().unreachable)
-    status, text = await inspect(capsys, cluster.addresses[2], *flags, "--json", cluster.root / "found.json")
+    status, text = await inspect(
+        capsys, cluster.addresses[2], *flags, "--json", cluster.root / "found.json"
+    )
     assert (status, json.loads((cluster.root / "found.json").read_text())["id"]) == (1, 2)
-    for fact in (f"{cluster.addresses[1]}, answered", f"{cluster.addresses[3]}, unreachable", "snapshot: none", "last sync: "):
+    for fact in (
+        f"{cluster.addresses[1]}, answered",
+        f"{cluster.addresses[3]}, unreachable",
+        "snapshot: none",
+        "last sync: ",
+    ):
         assert fact in text
     await cluster[2].remove_member(3)
     assert (await inspect(capsys, cluster.addresses[2], *flags))[0] == 0
@@ -70,7 +90,18 @@ async def test_bad_input(cluster, capsys):
         ([cluster.addresses[1]], "name a running node"),
         (["node.invalid:1"], "--authority, or --insecure"),
         ([cluster.addresses[1], "--key", __file__], "all three"),
-        ([cluster.addresses[1], "--key", __file__, "--certificate", __file__, "--authority", __file__], "cannot load"),
+        (
+            [
+                cluster.addresses[1],
+                "--key",
+                __file__,
+                "--certificate",
+                __file__,
+                "--authority",
+                __file__,
+            ],
+            "cannot load",
+        ),
     ]:
         status, text = await inspect(capsys, *words)
         assert (status, message in text) == (2, True), text

@@ -24,9 +24,11 @@ from typing import Any, NamedTuple
 from impl.runtime.machine.values import MAX_STATE_DEPTH, PLAIN, SCALARS, Codec, encode_unchecked
 
 PART_BYTES = 1 << 20
-_CONTAINERS = frozenset({list, tuple, dict, set, frozenset})
+_CONTAINERS: frozenset[type] = frozenset({list, tuple, dict, set, frozenset})
 _KNOWN = SCALARS | _CONTAINERS
 _NATIVE = SCALARS | {list, dict}
+_TEXTS: frozenset[type] = frozenset({str, bytes})
+_DICTS: frozenset[type] = frozenset({dict})
 _ITEM_BYTES = 16
 _AT_ONCE = 4096
 
@@ -101,31 +103,45 @@ def is_small(value: Any, limit: int, codec: Codec) -> bool:
     if limit < 0:
         return False
     level = [*value, *value.values()] if kind is dict else [*value]
+    if SCALARS.issuperset(map(type, level)):
+        return sum(map(length_hint, level)) <= limit
     return _size(level, limit, MAX_STATE_DEPTH, codec) is not _Size.LARGE
 
 
-def _size(level: list[Any], limit: int, room: int, codec: Codec) -> _Size:
-    """Look at some values level by level. That needs no Python call for each of them."""
+def _size(values: list[Any], limit: int, room: int, codec: Codec) -> _Size:
+    """Look at some values level by level. That needs no Python call for each of them.
+
+    Keys and values stay in lists of their own, since a list of one type is the quickest to measure.
+    """
     found = _Size.NATIVE
-    for _ in range(room + 1):
+    levels = [(values, room)]
+    while levels:
+        level, room = levels.pop()
         kinds = set(map(type, level))
         if not kinds <= _NATIVE:
             found = _Size.SMALL
         if not kinds <= _KNOWN:
             level = list(_known(level, codec))
             kinds = set(map(type, level))
-        limit -= sum(map(length_hint, level))
-        if kinds <= SCALARS:
-            return found if limit >= 0 else _Size.LARGE
-        dicts = [item for item in level if type(item) is dict] if dict in kinds else []
-        containers = dicts
-        if not kinds - {dict} <= SCALARS:
-            containers = [item for item in level if type(item) in _CONTAINERS]
-        limit -= (_ITEM_BYTES - 1) * sum(map(len, containers))
+        if not kinds.isdisjoint(_TEXTS):
+            limit -= sum(map(len if kinds <= _TEXTS else length_hint, level))
+        containers = _only(_CONTAINERS, level, kinds)
+        limit -= _ITEM_BYTES * sum(map(len, containers))
         if limit < 0:
             return _Size.LARGE
-        level = [*chain.from_iterable(containers), *chain.from_iterable(map(dict.values, dicts))]
-    return _Size.SMALL  # too deep; the codec refuses it
+        if containers and room == 0:
+            return _Size.SMALL  # too deep; the codec refuses it
+        if containers:
+            levels.append(([*chain.from_iterable(containers)], room - 1))
+        if dicts := _only(_DICTS, containers, kinds & _CONTAINERS):
+            levels.append(([*chain.from_iterable(map(dict.values, dicts))], room - 1))
+    return found
+
+
+def _only(wanted: frozenset[type], level: list[Any], kinds: set[type]) -> list[Any]:
+    if kinds.isdisjoint(wanted):
+        return []
+    return level if kinds <= wanted else [item for item in level if type(item) in wanted]
 
 
 def _known(level: list[Any], codec: Codec) -> Iterator[object]:

@@ -120,8 +120,9 @@ class Claims:
             if not is_done and not limit.expired():
                 with suppress(NotApplied, OutcomeUnknown):  # it then expires
                     await self.end(claim.token, is_done=False, timeout=self._seconds)
-        if not await self.end(claim.token, is_done=True):
-            raise self._lost()
+        with suppress(NotApplied, OutcomeUnknown):
+            if not await self.end(claim.token, is_done=True, timeout=self._seconds):
+                raise self._lost()
 
     async def _keep_renewing(self, claim: Claim, limit: asyncio.Timeout) -> None:
         loop = asyncio.get_running_loop()

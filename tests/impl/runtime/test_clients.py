@@ -14,7 +14,17 @@ from impl.runtime.machine.sessions import Sessions
 from impl.runtime.network import frames
 from impl.runtime.network.endpoints import Endpoints
 from impl.runtime.replica import serving
-from ionian import BlockingClient, Client, CommandFailed, NotApplied, OutcomeUnknown, Replica, ResultLost, Stopped, discover
+from ionian import (
+    BlockingClient,
+    Client,
+    CommandFailed,
+    NotApplied,
+    OutcomeUnknown,
+    Replica,
+    ResultLost,
+    Stopped,
+    discover,
+)
 from tests.impl.runtime.clusters import PATIENCE, Journal, items, with_cluster
 from tests.impl.runtime.test_declared import JOB, Job
 from tests.impl.runtime.test_network import certified
@@ -156,7 +166,10 @@ def test_the_memory_for_sessions_is_bounded(monkeypatch):
     sessions, sizes = Sessions(Journal(), 9, 9, None), []
     sessions.version_in_use = 1
     for number in range(1000):
-        tickets = [clients.Ticket(0, 7, 0, 0, b"\xc0"), *(clients.Ticket(number + 1, 7, n, 0, b"\0") for n in range(3))]
+        tickets = [
+            clients.Ticket(0, 7, 0, 0, b"\xc0"),
+            *(clients.Ticket(number + 1, 7, n, 0, b"\0") for n in range(3)),
+        ]
         list(sessions.apply(Batch(1, 1, number, number, list(map(clients.encode, tickets)))))
         sessions.machine.items.clear()
         sessions.restore(snapshot := list(sessions.snapshot()))
@@ -190,7 +203,12 @@ async def test_a_client_needs_a_certificate_that_makes_no_member(cluster):
     member = certified(cluster.folder("member"), of_members, of_members)
     guest = certified(cluster.folder("client"), of_clients, of_clients)
     port = cluster.addresses[5]
-    options = {"members": {1: cluster.addresses[1]}, "machine": Asked, "tls": member, "clients": port}
+    options = {
+        "members": {1: cluster.addresses[1]},
+        "machine": Asked,
+        "tls": member,
+        "clients": port,
+    }
     below = of_members.create_child_ca()
     for wrong in (member, certified(cluster.folder("below"), below, below)):
         with pytest.raises(ValueError, match="a client could act as a member"):
@@ -203,7 +221,9 @@ async def test_a_client_needs_a_certificate_that_makes_no_member(cluster):
             with pytest.raises(NotApplied):
                 await client.submit("b", timeout=0.3)
     with pytest.raises(NotApplied):
-        await discover(cluster.addresses[1], tls=certified(cluster.folder("posing"), of_clients, of_members))
+        await discover(
+            cluster.addresses[1], tls=certified(cluster.folder("posing"), of_clients, of_members)
+        )
     assert await cluster.agreed() == ["a"]
 
 
@@ -220,7 +240,11 @@ async def test_the_port_for_clients_takes_nothing_but_calls(cluster):
             link.send(frame)
             return (await link.receive(frames.Answer, PATIENCE)).outcome
 
-    for frame in (replica._driver.admission.greeting(1), frames.Change(9, (2,), ()), frames.from_message(TimeoutNow(1, 2, 1))):
+    for frame in (
+        replica._driver.admission.greeting(1),
+        frames.Change(9, (2,), ()),
+        frames.from_message(TimeoutNow(1, 2, 1)),
+    ):
         with pytest.raises(ConnectionError):
             await answer_to(frame)
     for command in (b"", b"\xc1", b"\xd4\x09\0", b"\x91" * 100 + b"\0"):
@@ -254,7 +278,10 @@ async def test_threads_share_a_blocking_client(cluster):
     await cluster.start(1, members=None, machine=Asked, clients=cluster.addresses[5])
 
     def work():
-        with BlockingClient([cluster.addresses[5]], timeout=PATIENCE) as client, ThreadPoolExecutor(4) as pool:
+        with (
+            BlockingClient([cluster.addresses[5]], timeout=PATIENCE) as client,
+            ThreadPoolExecutor(4) as pool,
+        ):
             assert sorted(pool.map(client.submit, range(20))) == list(range(1, 21))
             assert client.read(19) == client.wait_for(19)
         with pytest.raises(Stopped):
@@ -269,7 +296,10 @@ async def test_threads_share_a_blocking_client(cluster):
         (lambda _: Client("127.0.0.1:1"), "addresses must be like"),
         (lambda _: Client([]), "addresses must be like"),
         (lambda _: Client(["node.invalid:1"]), "not on loopback; pass tls="),
-        (lambda folder: Replica(Journal(), folder=folder, clients="node.invalid:1"), "pass client_tls="),
+        (
+            lambda folder: Replica(Journal(), folder=folder, clients="node.invalid:1"),
+            "pass client_tls=",
+        ),
         (lambda folder: Replica(Journal(), folder=folder, clients=8000), "HOST:PORT"),
     ],
 )

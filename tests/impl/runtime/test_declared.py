@@ -44,16 +44,27 @@ class Doubled:
         self.number *= 2
 
 
-JOB = Job(UUID(int=7), Urgency.HIGH, datetime(2026, 1, 2, 3, 4, 5, 6, UTC), (Job(UUID(int=8), Urgency.LOW),))
+JOB = Job(
+    UUID(int=7),
+    Urgency.HIGH,
+    datetime(2026, 1, 2, 3, 4, 5, 6, UTC),
+    (Job(UUID(int=8), Urgency.LOW),),
+)
 CODEC = Codec([Doubled, Rights, date, time, timedelta, Decimal])
 VALUES = [
     JOB,
     {JOB: {JOB}},
     Doubled(2**70, {"a": JOB}),
     [Urgency.LOW, 1, Rights.READ | Rights.WRITE],
-    [datetime(1, 1, 1), datetime(2026, 10, 25, 2, 30, fold=1, tzinfo=timezone(-timedelta(hours=3, seconds=1)))],
+    [
+        datetime(1, 1, 1),
+        datetime(2026, 10, 25, 2, 30, fold=1, tzinfo=timezone(-timedelta(hours=3, seconds=1))),
+    ],
     [date.max, time(1, 2, tzinfo=UTC), -timedelta(1, 2, 3), Decimal("1.10")],
-    [datetime(2026, 10, 25, 2, 30, fold=1, tzinfo=ZoneInfo(key)) for key in available_timezones() & {"Europe/Berlin"}],
+    [
+        datetime(2026, 10, 25, 2, 30, fold=1, tzinfo=ZoneInfo(key))
+        for key in available_timezones() & {"Europe/Berlin"}
+    ],
 ]
 
 
@@ -93,7 +104,15 @@ class Zone(tzinfo):
     pass
 
 
-@pytest.mark.parametrize("value", [Path(), type("Job", (Job,), {})(1, 2), [{"a": [bytearray()]}] * 9, datetime(2026, 1, 1, tzinfo=Zone())])
+@pytest.mark.parametrize(
+    "value",
+    [
+        Path(),
+        type("Job", (Job,), {})(1, 2),
+        [{"a": [bytearray()]}] * 9,
+        datetime(2026, 1, 1, tzinfo=Zone()),
+    ],
+)
 def test_an_undeclared_type_is_refused(value):
     for attempt in (CODEC.encode, lambda v: list(parts.split([v, bytes(2 << 20)], CODEC))):
         with pytest.raises(TypeError, match="cannot replicate"):
@@ -102,7 +121,12 @@ def test_an_undeclared_type_is_refused(value):
 
 @pytest.mark.parametrize(
     ("types", "message"),
-    [([Path], "cannot declare Path"), (["Job"], "name classes"), (Job, "must be a list"), ([Job, make_dataclass("Job", [])], "two declared classes are named Job")],
+    [
+        ([Path], "cannot declare Path"),
+        (["Job"], "name classes"),
+        (Job, "must be a list"),
+        ([Job, make_dataclass("Job", [])], "two declared classes are named Job"),
+    ],
 )
 def test_a_wrong_declaration_is_refused(tmp_path, types, message):
     machine = Journal()
@@ -117,8 +141,15 @@ def test_a_class_may_gain_fields_with_fixed_defaults():
 
     first = make_dataclass("Note", ["text"])
     data = Codec([first]).encode(first("a"))
-    assert vars(read_as("text", ("size", int, 3), ("tags", list, field(default_factory=list)))) == {"text": "a", "size": 3, "tags": []}
-    for fields, problem in [(["other"], "no field 'text'"), (["text", ("id", UUID, field(default_factory=uuid4))], "id needs a fixed default")]:
+    assert vars(read_as("text", ("size", int, 3), ("tags", list, field(default_factory=list)))) == {
+        "text": "a",
+        "size": 3,
+        "tags": [],
+    }
+    for fields, problem in [
+        (["other"], "no field 'text'"),
+        (["text", ("id", UUID, field(default_factory=uuid4))], "id needs a fixed default"),
+    ]:
         with pytest.raises(Unreadable, match=problem):
             read_as(*fields)
 
@@ -142,7 +173,9 @@ async def test_a_cluster_replicates_them_from_its_first_majority_on(cluster):
     assert repr(await cluster[3].read(items)) == repr([JOB, [Urgency.LOW]])
     await cluster.kill(3)
     salvage(Jobs(), cluster.folder(3), cluster.root / "backup")
-    with pytest.raises(Outdated, match=r"the snapshot at index \d+ holds a value of the undeclared type"):
+    with pytest.raises(
+        Outdated, match=r"the snapshot at index \d+ holds a value of the undeclared type"
+    ):
         salvage(Journal(), cluster.folder(3), cluster.root / "backup")
 
 
@@ -151,7 +184,10 @@ async def test_a_node_stops_before_a_type_that_it_does_not_know(cluster):
     await cluster.start(1, 2, machine=Jobs)
     await cluster.start(3)
     await cluster[1].submit(Urgency.LOW)
-    assert "undeclared type 'Urgency'; declare it in Journal.replicated_types" in await cluster.failure(3, Outdated)
+    assert (
+        "undeclared type 'Urgency'; declare it in Journal.replicated_types"
+        in await cluster.failure(3, Outdated)
+    )
 
 
 @pytest.mark.slow

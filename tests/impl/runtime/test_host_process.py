@@ -19,7 +19,16 @@ import trustme
 from impl.runtime.network.connection import Connection
 from impl.runtime.network.frames import Ping
 from impl.runtime.system import files
-from ionian import CommandFailed, Copy, DiskError, Diverged, NotApplied, OutcomeUnknown, Replica, salvage
+from ionian import (
+    CommandFailed,
+    Copy,
+    DiskError,
+    Diverged,
+    NotApplied,
+    OutcomeUnknown,
+    Replica,
+    salvage,
+)
 from tests.impl.runtime.clusters import PATIENCE, Journal, files_in, items, until, with_cluster
 from tests.impl.runtime.test_network import certified
 from tests.impl.runtime.worlds import in_virtual_time
@@ -48,7 +57,9 @@ async def test_there_is_a_way_past_a_command_that_stops_the_node(cluster, error,
     options = {"members": None, "machine": poisoned(error)}
     replica = await cluster.start(1, **options)
     await replica.submit("before")
-    with pytest.raises(OutcomeUnknown, match=f"{error.__name__}; apply raised this at index 3") as stopped:
+    with pytest.raises(
+        OutcomeUnknown, match=f"{error.__name__}; apply raised this at index 3"
+    ) as stopped:
         await replica.submit("poison")
     (name,) = re.findall(r'skip=\["(3-\w{8})"\]', str(stopped.value))
     assert name in replica.status().error
@@ -239,11 +250,15 @@ threading.Thread(target=work).start()
 """
 
 
-@pytest.mark.skipif((3, 12) <= sys.version_info < (3, 12, 3), reason="these Pythons start no thread then")
+@pytest.mark.skipif(
+    (3, 12) <= sys.version_info < (3, 12, 3), reason="these Pythons start no thread then"
+)
 @with_cluster
 async def test_a_replica_works_after_the_main_thread_has_returned(cluster):
     address = cluster.addresses[1].replace("127.0.0.1", "localhost")
-    assert subprocess.check_output([sys.executable, "-c", AFTER_MAIN, address, cluster.root]) == b"2\n"
+    assert (
+        subprocess.check_output([sys.executable, "-c", AFTER_MAIN, address, cluster.root]) == b"2\n"
+    )
 
 
 @with_cluster
@@ -251,7 +266,9 @@ async def test_names_are_resolved_while_the_program_keeps_the_default_pool_busy(
     loop, may_end = asyncio.get_running_loop(), threading.Event()
     loop.set_default_executor(ThreadPoolExecutor(1))
     busy = loop.run_in_executor(None, may_end.wait, PATIENCE)
-    await cluster.start(1, 2, members={n: cluster.addresses[n].replace("127.0.0.1", "localhost") for n in (1, 2)})
+    await cluster.start(
+        1, 2, members={n: cluster.addresses[n].replace("127.0.0.1", "localhost") for n in (1, 2)}
+    )
     await cluster[1].submit(1)
     assert not busy.done()
     may_end.set()
@@ -290,7 +307,12 @@ async def test_a_lack_of_descriptors_puts_snapshots_and_their_transfer_off(clust
         await cluster[1].submit("during")
     index = cluster[1].status().applied_index
     shortage.lasts = False
-    await until(lambda: all(r.status().snapshot_index >= index and not r.status().error for r in (cluster[1], cluster[2])))
+    await until(
+        lambda: all(
+            r.status().snapshot_index >= index and not r.status().error
+            for r in (cluster[1], cluster[2])
+        )
+    )
     assert len(await cluster.agreed()) > 2
     await until(lambda: not cluster[3].status().error)
 
@@ -301,7 +323,10 @@ async def test_the_log_is_cut_without_a_free_descriptor(cluster, monkeypatch):
     replica = await cluster.start(1, members=None)
     await replica.submit("before")
     compact = replica._driver.host.compact
-    replica._driver.host.compact = lambda *arguments: (setattr(shortage, "lasts", True), compact(*arguments))
+    replica._driver.host.compact = lambda *arguments: (
+        setattr(shortage, "lasts", True),
+        compact(*arguments),
+    )
     assert await replica.snapshot() == 2
     await replica.submit("after")
     assert shortage.refused
@@ -373,7 +398,9 @@ async def test_a_stale_read_never_goes_back_after_a_restart(virtual):
 # --- Other systems
 
 
-@pytest.mark.parametrize(("code", "is_fatal"), [(errno.ENOTSUP, False), (errno.EINVAL, False), (errno.EIO, True)])
+@pytest.mark.parametrize(
+    ("code", "is_fatal"), [(errno.ENOTSUP, False), (errno.EINVAL, False), (errno.EIO, True)]
+)
 @with_cluster
 async def test_a_volume_without_a_full_sync_gets_a_plain_one(cluster, monkeypatch, code, is_fatal):
     synced = []

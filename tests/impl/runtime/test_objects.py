@@ -25,7 +25,11 @@ async def test_a_dict_beside_other_objects_of_the_same_name(virtual, by_client):
         jobs = Dict(home, "name", Job)
         await Queue(home, "name").put(1)
         await Lock(home, "name").acquire()
-        assert (await jobs.get("a"), await jobs.replace("a", JOB, None), await jobs.replace("a", None, JOB)) == (None, False, True)
+        assert (
+            await jobs.get("a"),
+            await jobs.replace("a", JOB, None),
+            await jobs.replace("a", None, JOB),
+        ) == (None, False, True)
         assert (await jobs.items(), await Dict(home, "other").items()) == ({"a": JOB}, {})
         with pytest.raises(TypeError, match="pass its class"):
             await Dict(home, "name").get("a")
@@ -49,7 +53,10 @@ async def test_no_increment_is_lost(virtual, by_client):
                 pass
         return await numbers.get("n")
 
-    assert max(await asyncio.gather(*(home.run(count) for home in await homes(virtual, by_client)))) == 20
+    assert (
+        max(await asyncio.gather(*(home.run(count) for home in await homes(virtual, by_client))))
+        == 20
+    )
 
 
 @both

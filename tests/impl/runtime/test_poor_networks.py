@@ -21,9 +21,14 @@ class Counting(Journal):
         return super().apply(len(command) if isinstance(command, bytes) else command)
 
 
-@pytest.mark.parametrize(("caller", "down", "transfers", "copies"), [(1, (), 1, 2), (2, (), 2, 3), (1, (3,), 1, 1), (2, (3,), 2, 2)])
+@pytest.mark.parametrize(
+    ("caller", "down", "transfers", "copies"),
+    [(1, (), 1, 2), (2, (), 2, 3), (1, (3,), 1, 1), (2, (3,), 2, 2)],
+)
 @in_virtual_time
-async def test_a_large_command_travels_once_and_causes_no_election(virtual, caller, down, transfers, copies):
+async def test_a_large_command_travels_once_and_causes_no_election(
+    virtual, caller, down, transfers, copies
+):
     await virtual.found(machine=Counting)
     virtual.kill(*down)
     term, virtual.network.rate, virtual.network.carried = virtual.status(1).term, RATE, 0

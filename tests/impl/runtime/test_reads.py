@@ -12,7 +12,10 @@ from tests.impl.runtime.worlds import in_virtual_time
 @in_virtual_time
 async def test_wait_for_sees_a_state_that_lasts_for_one_command_of_a_batch(virtual):
     await virtual.found()
-    waits = [virtual[2].wait_for(lambda journal, n=n: len(journal.items) == n and items(journal)) for n in (1, 3, 5)]
+    waits = [
+        virtual[2].wait_for(lambda journal, n=n: len(journal.items) == n and items(journal))
+        for n in (1, 3, 5)
+    ]
     await asyncio.sleep(1)
     index = virtual.status(1).last_index
     await asyncio.gather(*(virtual[1].submit(n) for n in range(5)))
@@ -53,7 +56,10 @@ async def test_errors_end_only_their_own_wait(virtual):
 
 def test_threads_wait_too(tmp_path):
     with BlockingReplica(Journal(), folder=tmp_path, timeout=PATIENCE) as replica:
-        assert replica.run(lambda at: asyncio.gather(at.wait_for(items), at.submit("a"))) == [["a"], 1]
+        assert replica.run(lambda at: asyncio.gather(at.wait_for(items), at.submit("a"))) == [
+            ["a"],
+            1,
+        ]
         assert replica.wait_for(items) == ["a"]
 
 
@@ -84,13 +90,18 @@ async def test_a_node_with_another_lease_is_refused(cluster):
     await cluster[1].submit(1)
     assert await cluster.agreed() == [1]
     for lease in (None, Lease(0.2, 0.01)):
-        assert "stop all nodes before you change lease=" in await cluster.failure(3, WrongFolder, lease=lease)
+        assert "stop all nodes before you change lease=" in await cluster.failure(
+            3, WrongFolder, lease=lease
+        )
     await cluster.kill(1, 2)
     await cluster.start(1, 2, 3)
     assert await cluster.agreed() == [1]
 
 
-@pytest.mark.parametrize(("lease", "message"), [(0.8, "must be like Lease"), (Lease(0, 0.1), "positive"), (Lease(1, 5), "5 % is 0.05")])
+@pytest.mark.parametrize(
+    ("lease", "message"),
+    [(0.8, "must be like Lease"), (Lease(0, 0.1), "positive"), (Lease(1, 5), "5 % is 0.05")],
+)
 def test_a_wrong_lease_is_refused(tmp_path, lease, message):
     with pytest.raises((TypeError, ValueError), match=message):
         Replica(Journal(), folder=tmp_path, lease=lease)

@@ -28,13 +28,20 @@ print(outcome.history, outcome.story)
 def test_a_seed_repeats_its_run_exactly(tmp_path):
     first, second = (run(Plan(1, traces=tmp_path / name)) for name in "ab")
     assert first == second != run(Plan(2))
-    traces = [{file.name: file.read_bytes() for file in (tmp_path / name).iterdir()} for name in "ab"]
+    traces = [
+        {file.name: file.read_bytes() for file in (tmp_path / name).iterdir()} for name in "ab"
+    ]
     assert traces[0] == traces[1] != {}
 
 
 @pytest.mark.slow
 def test_a_seed_repeats_in_other_processes():
-    printed = {subprocess.check_output([sys.executable, "-c", PRINT_RUN], env=os.environ | {"PYTHONHASHSEED": seed}) for seed in "12"}
+    printed = {
+        subprocess.check_output(
+            [sys.executable, "-c", PRINT_RUN], env=os.environ | {"PYTHONHASHSEED": seed}
+        )
+        for seed in "12"
+    }
     assert len(printed) == 1
 
 
@@ -47,7 +54,12 @@ def test_it_runs_within_another_event_loop():
 
 @pytest.mark.parametrize(
     ("seed", "runs", "nodes"),
-    [(0, 2, 3), pytest.param(2, 20, 3, marks=pytest.mark.slow), pytest.param(0, 5, 5, marks=pytest.mark.slow), pytest.param(0, 500, 3, marks=pytest.mark.long)],
+    [
+        (0, 2, 3),
+        pytest.param(2, 20, 3, marks=pytest.mark.slow),
+        pytest.param(0, 5, 5, marks=pytest.mark.slow),
+        pytest.param(0, 500, 3, marks=pytest.mark.long),
+    ],
 )
 def test_histories_traces_and_progress_are_right(tmp_path, seed, runs, nodes):
     words = f"run raft --virtual --seed {seed} --runs {runs} --nodes {nodes} --json {tmp_path / 'runs.json'}"
@@ -60,15 +72,35 @@ def test_histories_traces_and_progress_are_right(tmp_path, seed, runs, nodes):
 
 UNDONE = {
     "nodes do not compare outcomes": (
-        [(Comparison._count, "difference = tally.count(self._node.voters)", "difference = None; tally.trusted = tally.own.last.index")],
+        [
+            (
+                Comparison._count,
+                "difference = tally.count(self._node.voters)",
+                "difference = None; tally.trusted = tally.own.last.index",
+            )
+        ],
         "CommandFailed|applied it 0 times",
     ),
-    "only whole frames are a sign of life": ([(Hearing.beat, "self._deliver(last)", "pass")], "during slow|a slow link alone"),
-    "only TCP ends a connection": ([(Peers._keep_pinging, "link.connection.ping()", "pass")], "did not serve"),
+    "only whole frames are a sign of life": (
+        [(Hearing.beat, "self._deliver(last)", "pass")],
+        "during slow|a slow link alone",
+    ),
+    "only TCP ends a connection": (
+        [(Peers._keep_pinging, "link.connection.ping()", "pass")],
+        "did not serve",
+    ),
     "the guard of a removal asks the socket": (
         [
-            (Requests._has_passed, "p.match_index < trial.index or self._problem(p.id)", "self._problem(p.id)"),
-            (Hearing.problem, "return self._peers.problem(peer) or (", "return self._peers._link(peer).problem or ('' and "),
+            (
+                Requests._has_passed,
+                "p.match_index < trial.index or self._problem(p.id)",
+                "self._problem(p.id)",
+            ),
+            (
+                Hearing.problem,
+                "return self._peers.problem(peer) or (",
+                "return self._peers._link(peer).problem or ('' and ",
+            ),
         ],
         "members.*did not serve",
     ),
@@ -80,8 +112,14 @@ UNDONE = {
         ],
         "hand-over.*(did not serve|writes at node)",
     ),
-    "a stale read does not wait after a start": ([(Driver._notice_catching_up, "if self.host.applied_index >=", "if 2**63 >=")], "has shown"),
-    "the log is closed within the event loop": ([(Driver._release, "await self.writer.close(self._close_files)", "self._close_files()")], "within the event loop"),
+    "a stale read does not wait after a start": (
+        [(Driver._notice_catching_up, "if self.host.applied_index >=", "if 2**63 >=")],
+        "has shown",
+    ),
+    "the log is closed within the event loop": (
+        [(Driver._release, "await self.writer.close(self._close_files)", "self._close_files()")],
+        "within the event loop",
+    ),
 }
 
 
@@ -96,13 +134,14 @@ def test_a_mend_that_is_undone_is_found(monkeypatch, mend):
     outcomes = (run(Plan(seed)) for seed in range(100))
     with pytest.raises(AssertionError, match=finding):  # noqa: PT012
         for seed, outcome in enumerate(outcomes):
-            assert not (outcome.error or outcome.miscounted()), f"seed {seed}: {outcome.error or outcome.miscounted()}"
+            findings = outcome.error or outcome.miscounted()
+            assert not findings, f"seed {seed}: {findings}"
 
 
 def test_a_failed_run_keeps_its_story(monkeypatch, tmp_path, capsys):
     monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
     plant(monkeypatch, Peers._keep_pinging, "link.connection.ping()", "pass")
-    assert command("run raft --virtual --faults silence --runs 9".split()) == 1
+    assert command(["run", "raft", "--virtual", "--faults", "silence", "--runs", "9"]) == 1
     assert "simulated replicas: 1 finding" in capsys.readouterr().out
     (story,) = tmp_path.glob("*/story.txt")
     assert "FOUND: during silence" in story.read_text()

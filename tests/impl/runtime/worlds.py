@@ -65,12 +65,18 @@ class Virtual:
         await asyncio.gather(*(self.nodes.start(self.node(n)) for n in ids))
 
     def cut(self, n):
-        self.network.cut |= {frozenset((f"node-{n}", other.computer.name)) for other in self.nodes.members}
+        self.network.cut |= {
+            frozenset((f"node-{n}", other.computer.name)) for other in self.nodes.members
+        }
 
     def client(self, *ids, **options):
         life = Life(self.world, Computer(f"client-{len(self._clients)}"))
-        addresses = [f"node-{n}:{CLIENT_PORT}" for n in ids or range(1, len(self.nodes.members) + 1)]
-        self._clients.append(Handle(life, Client(addresses, insecure=True, **{"timeout": 100} | options)))
+        addresses = [
+            f"node-{n}:{CLIENT_PORT}" for n in ids or range(1, len(self.nodes.members) + 1)
+        ]
+        self._clients.append(
+            Handle(life, Client(addresses, insecure=True, **{"timeout": 100} | options))
+        )
         return self._clients[-1]
 
     async def timed(self, call):
