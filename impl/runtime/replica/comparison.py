@@ -139,7 +139,7 @@ class Comparison:
         is_waiting = self._wanted > self.tally.trusted
         if self._counted is None or (is_waiting and self._counted is not self.tally.own.last):
             self._count()
-        must_ask = self._wanted > max(self._asked, self.tally.trusted)
+        must_ask = is_waiting and self._wanted > max(self._asked, self.tally.trusted)
         self._asked = self._wanted
         applied = self.tally.own.last.index
         for peer, partner in self._partners.items():

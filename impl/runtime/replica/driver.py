@@ -109,7 +109,7 @@ class Driver:
             self._recording = self._opened.enter_context(closing(recording))
         self._turn = Turn(self._ask_leader)
         self._turns = Turns(settings.election_timeout, self._send_new)
-        hooks = Hooks(self.wake, self._restored, self._handle, self._is_awaited, self._confirms)
+        hooks = Hooks(self.wake, self._restored, self._happen, self._is_awaited, self._confirms)
         self.compaction = Compaction(
             self.log, self.applier, self.tasks, self._turn, settings.snapshot_bytes, hooks
         )
@@ -123,10 +123,11 @@ class Driver:
             lease_ticks=0 if lease is None else int(lease.seconds * _LEASE_UNITS),
             max_drift=0 if lease is None else lease.max_drift,
         )
-        self._uptime = None if lease is None else system().uptime
+        self._uptime = system().uptime
         tracer = None if self._recording is None else self._recording.tracer
         random = system().random.randrange
         self.host = RaftHost(config, random, lambda: self.compaction, tracer, disk=self.log)
+        self._handle = self.host.handle if lease is None else self._handle_at_its_time
         assert self.host.node is not None, "a new host is up"
         self.node = self.host.node
         """For reading only. Every change goes through the host."""
@@ -279,9 +280,8 @@ class Driver:
         except Diverged as error:  # as the error of a task, it would stop the node one turn later
             self.stop(error)
 
-    def _handle(self, event: events.Event) -> list[Message]:
-        if self._uptime is not None:
-            event.now = self._uptime() * _LEASE_UNITS
+    def _handle_at_its_time(self, event: events.Event) -> list[Message]:
+        event.now = self._uptime() * _LEASE_UNITS
         return self.host.handle(event)
 
     def _happen(self, event: events.Event) -> None:
@@ -473,12 +473,14 @@ class Driver:
     def _send(self, messages: list[Message]) -> None:
         if self._recording is not None:
             self._recording.flush()
-        self._outbox.send(messages)
+        if messages:
+            self._outbox.send(messages)
 
     def _pass_calls(self) -> None:
         commands = self.commands
         reads = self.reads
-        self._losses.proceed()
+        if self._losses.doubt is not None:
+            self._losses.proceed()
         has_commands = commands.waiting or commands.repeat_from is not None
         if not (has_commands or reads.waiting or reads.must_repeat) or not self.reaches_leader():
             return

@@ -12,7 +12,9 @@ from contextlib import suppress
 from contextvars import copy_context
 from queue import SimpleQueue
 from threading import Thread
-from typing import NamedTuple, Protocol, TypeAlias, TypeVar
+from typing import Protocol, TypeAlias, TypeVar
+
+from msgspec import Struct
 
 T = TypeVar("T")
 Done: TypeAlias = Callable[[BaseException | None], None]
@@ -28,7 +30,7 @@ class Worker(Protocol):
         """Release the thread when its work is done."""
 
 
-class _Job(NamedTuple):
+class _Job(Struct, gc=False):
     work: Callable[[], object]
     done: Done
 
