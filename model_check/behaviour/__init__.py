@@ -32,6 +32,7 @@ Also in this folder:
 - `evaluation.py`, `trace.py`: steps and behaviours under CPython.
 - `run.py`, `run_values.py`, `lookups.py`: a behaviour whose steps are given.
 - `verdict.py`, `gate.py`: verdicts, exit statuses and JSON; what every green verdict must show.
+- `caveats.py`: what a verdict does not cover.
 - `deadlock.py`, `edge.py`: explains a deadlock, and tells it from the edge of the scope.
 - `senders.py`: which step sent a message in a channel.
 - `fairness.py`, `endless.py`: fairness conditions, and loops that violate liveness.

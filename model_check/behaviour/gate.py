@@ -6,8 +6,10 @@ has no objection to them. Results ask the gate themselves, so commands and Pytho
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
 
+from model_check.behaviour.caveats import Caveat, naming, obstacle
 from model_check.behaviour.wording import counted
 from spec.language import Scope
 
@@ -33,22 +35,35 @@ class Grounds:
     """The scope that the user asked for."""
     searched: Scope | None = None
     """The scope that the engine ran."""
+    caveats: tuple[Caveat, ...] = ()
+    """All else that limits the verdict."""
+
+
+def caveats_of(grounds: Grounds) -> tuple[Caveat, ...]:
+    """The whole list of a result's caveats: the engine's own, and what its grounds lack."""
+    # An engine knows the cause and the fix, so its own obstacle comes before the general ones.
+    obstacles = [caveat for caveat in grounds.caveats if caveat.effect == "not_green"]
+    notes = [caveat for caveat in grounds.caveats if caveat.effect != "not_green"]
+    lacking = [replace(caveat, effect="not_green") for caveat in _lacking(grounds)]
+    return (*obstacles, *lacking, *notes)
 
 
 def objection(grounds: Grounds) -> str:
     """Why the grounds do not carry a green verdict. Empty if they do."""
+    found = obstacle(caveats_of(grounds))
+    return "" if found is None else found.statement
+
+
+def _lacking(grounds: Grounds) -> Iterator[Caveat]:
     if not grounds.has_initial_state:
-        return "no initial state was found"
+        yield Caveat("never_reached", "no initial state was found")
     if grounds.asked != grounds.searched:
-        return f"{grounds.searched} was checked, not {grounds.asked}"
-    if grounds.skipped:
-        return f"not checked: {', '.join(grounds.skipped)}"
+        yield Caveat("replaced", f"{grounds.searched} was checked, not {grounds.asked}")
+    yield from naming("skipped", "not checked", grounds.skipped)
     if not grounds.checked:
-        return "no property was checked"
+        yield Caveat("skipped", "no property was checked")
     if not grounds.judged:
-        return f"no {grounds.unit} was checked"
-    if grounds.assumed:
-        return f"assumed without proof: {', '.join(grounds.assumed)}"
+        yield Caveat("never_reached", f"no {grounds.unit} was checked")
+    yield from naming("assumed", "assumed without proof", grounds.assumed)
     if grounds.unjudged:
-        return f"{counted(grounds.unjudged, 'run')} got no verdict"
-    return ""
+        yield Caveat("skipped", f"{counted(grounds.unjudged, 'run')} got no verdict")

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, fields, is_dataclass, replace
-from typing import Any, Literal, TypeAlias
+from typing import TYPE_CHECKING, Any, Literal, TypeAlias
 
 from model_check.behaviour import itf
+from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.deadlock import explain_deadlock, is_deadlock
 from model_check.behaviour.endless import instances
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, guarded, well_typed
 from model_check.behaviour.explain import Explanation, explain
-from model_check.behaviour.gate import Grounds, objection
+from model_check.behaviour.gate import Grounds, caveats_of, objection
 from model_check.behaviour.trace import Origin, Trace, short
 from spec.former_names import present_name
 from spec.language import Protocol, SpecError, State, Step, ir
@@ -30,6 +31,27 @@ EXIT_STATUS = {
 def worst_status(statuses: Iterable[int]) -> int:
     """The exit status of a command with several verdicts. An error comes first, then a violation, then an inconclusive verdict."""
     return min(statuses, key=(2, 1, 3, 0).index)
+
+
+class Judged:
+    """The base of every result: it is true only if its command would have exit status 0.
+
+    A subclass has `verdict` and `caveats`, as fields or as properties.
+    """
+
+    if TYPE_CHECKING:
+
+        @property
+        def verdict(self) -> str:
+            """A key of `EXIT_STATUS`."""
+
+        @property
+        def caveats(self) -> tuple[Caveat, ...]:
+            """All that the verdict does not cover."""
+
+    def __bool__(self) -> bool:
+        """Without this, `assert check(spec)` could never fail."""
+        return EXIT_STATUS[self.verdict] == 0
 
 
 class EngineError(InternalError):
@@ -51,7 +73,7 @@ class Bounds:
 
 
 @dataclass(kw_only=True, repr=False)
-class EngineResult:
+class EngineResult(Judged):
     """The fields that every engine's result has.
 
     `trace` is a behaviour that violates a property, confirmed by CPython, and `explanation` says why. `stopped` says why a search
@@ -76,6 +98,12 @@ class EngineResult:
         return None
 
     @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the verdict does not cover."""
+        grounds = self.grounds()
+        return () if grounds is None else caveats_of(grounds)
+
+    @property
     def objection(self) -> str:
         """Why a completed search without a violation is not green. Empty if the gate has no objection."""
         if self.trace is not None or self.stopped:
@@ -84,7 +112,8 @@ class EngineResult:
         return "" if grounds is None else objection(grounds)
 
     def select(self, *names: str, **more: object) -> dict[str, Any]:
-        """The origin, then the named attributes, then `more`, as JSON values."""
+        """The origin, the named attributes, the caveats, then `more`, as JSON values."""
+        names = (*names, "caveats")
         return {**self.origin.to_json(), **{name: as_json(getattr(self, name)) for name in names}, **as_json(more)}
 
     @property
