@@ -24,6 +24,7 @@ from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.trace import Origin, Trace, first_wrong_step, scope_option, spec_reference
 from model_check.behaviour.verdict import EXIT_STATUS, EngineResult, as_json
 from model_check.explore.check import ENGINES
+from model_check.explore.reduction.messages import is_eager_by_default
 from spec.language import IonianError, Protocol, Scope, ScopeError, ir
 from spec.language.context import QuorumSystem
 from spec.language.errors import did_you_mean
@@ -124,7 +125,7 @@ def _refuse_idle_rules(protocol: Protocol) -> None:
     """A search without a rule says nothing about the rule if its part of the spec is switched off."""
     for rule in sorted(protocol.without):
         if needed := switches_for(type(protocol).ir, rule, protocol.scope):
-            options = " ".join(f"{scope_option(name)} 1" for name in needed)
+            options = " ".join(f"{scope_option(name)} {value}" for name, value in needed.items())
             command = f"ionian break {Origin.of(protocol).spec} --rule {rule}"
             raise ScopeError(f"--without {rule}: this part of the spec is switched off; add {options}, or run: {command}")
 
@@ -191,7 +192,7 @@ def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
         raise IonianError(f"--cover and {other} do not go together: covering sends all messages at once. Leave one of them out.")
     eager = cover or eager
     if eager is None:
-        eager = "eager" in protocol.default_reductions and asked["max_depth"] is None
+        eager = is_eager_by_default(protocol) and asked["max_depth"] is None
     return asked | {"symmetry": symmetry, "eager": eager, "cover": eager if cover is None else cover}
 
 
@@ -289,7 +290,10 @@ def _read_system(text: str) -> QuorumSystem:
 
 def rebuild(origin: Origin) -> Protocol:
     """The protocol of a trace."""
-    return build(origin.spec, dict(origin.scope.sizes), origin.without, [f"{sort}={text}" for sort, text in origin.quorums])
+    # A scope names only the switches that are on. The others must not fall back to the default.
+    switches = dict.fromkeys(dict(find_protocol(origin.spec).ir.switches), 0)
+    quorums = [f"{sort}={text}" for sort, text in origin.quorums]
+    return build(origin.spec, {**switches, **origin.scope.sizes}, origin.without, quorums)
 
 
 def _found_from(folder: Path, origin: Origin) -> Origin:

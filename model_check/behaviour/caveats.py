@@ -25,6 +25,8 @@ class Caveat:
         fix: What the user can do about it. Empty if there is nothing to say.
         effect: A `note` is only named. With `not_green`, the gate refuses a green verdict.
             With `fails_assertion`, the status is 0, but `assert_holds` must be told to allow it.
+        routine: Whether the user has chosen this limit, or the method always has it. A report
+            names the other caveats in the verdict's own line.
     """
 
     kind: Kind
@@ -32,6 +34,7 @@ class Caveat:
     names: tuple[str, ...] = ()
     fix: str = ""
     effect: Effect = "note"
+    routine: bool = False
 
     @property
     def statement(self) -> str:
@@ -47,11 +50,17 @@ class Caveat:
 
 
 def naming(
-    kind: Kind, what: str, names: Iterable[str], fix: str = "", effect: Effect = "note"
+    kind: Kind,
+    what: str,
+    names: Iterable[str],
+    fix: str = "",
+    effect: Effect = "note",
+    *,
+    routine: bool = False,
 ) -> tuple[Caveat, ...]:
     """A caveat about some names, or none if there are no names."""
     listed = tuple(names)
-    return (Caveat(kind, what, listed, fix, effect),) if listed else ()
+    return (Caveat(kind, what, listed, fix, effect, routine),) if listed else ()
 
 
 def obstacle(caveats: Iterable[Caveat]) -> Caveat | None:

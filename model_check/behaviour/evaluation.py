@@ -16,6 +16,7 @@ from typing import Any
 
 import spec.language
 from spec.language import Map, NotEnabled, Ordered, Protocol, Scope, Seq, Sort, SpecError, State, Step, Window, ir
+from spec.language.protocol import with_variables_of
 from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType, elements_of
 from spec.language.values import SparseMap, Undefined, show
 
@@ -152,7 +153,10 @@ TYPE_INVARIANT = "type_invariant"
 
 
 def abstraction(protocol: Protocol, refinement: str) -> tuple[Protocol, ir.Refinement]:
-    """The abstract protocol of a refinement mapping. Sorts that both protocols share have the concrete protocol's sizes."""
+    """The abstract protocol of a refinement mapping, at the concrete protocol's sizes.
+
+    A switch that both have is shared. Any other is as in the abstract protocol's default scope.
+    """
     mapping = next(r for r in protocol.ir.refinements if r.name == refinement)
     target: type[Protocol] = mapping.target
     names = target.scope_names()
@@ -160,5 +164,8 @@ def abstraction(protocol: Protocol, refinement: str) -> tuple[Protocol, ir.Refin
         message = f"the scope of {target.ir.name} has `{name}`, and that of {protocol.ir.name} does not; use the same sorts and constants in both"
         raise SpecError(message, mapping.place.file, mapping.place.line, mapping.place.column)
     systems = {name: system for name, system in protocol.quorum_systems.items() if name in names}
-    names |= {name: 0 for name, _ in target.ir.switches if name in protocol.scope.sizes}
-    return target(Scope(**{name: protocol.scope.sizes[name] for name in names}), quorums=systems), mapping
+    shared = (*dict(protocol.ir.switches), *protocol.dropped_switches)
+    given = {**(target.default_scope or Scope()).sizes, **dict.fromkeys(shared, 0), **protocol.scope.sizes}
+    sizes = {name: given.get(name, 0) for name in (*names, *dict(target.ir.switches))}
+    # The mapping sets every variable. One of a part that is off must keep its initial value.
+    return with_variables_of(target.ir, target(Scope(**sizes), quorums=systems)), mapping

@@ -244,6 +244,8 @@ def _values(focus: Focus) -> tuple[tuple[str, str], ...]:
             found[text_of(read, focus.file)] = show(evaluate(read, focus.names))
         except Undefined:  # the expression is in a branch that was not taken
             found[text_of(read, focus.file)] = "no value"
+        except AttributeError:
+            continue  # likewise, and the variable belongs to a part that is switched off
     return tuple(found.items())
 
 

@@ -14,6 +14,7 @@ from typing import Any
 
 from model_check.behaviour.rule_notes import rule_notes
 from model_check.behaviour.senders import senders
+from model_check.behaviour.switches import switched_off_values
 from model_check.behaviour.trace import Trace
 from spec.language import Protocol, State, Step, ir
 from spec.language.captions import write_caption
@@ -82,6 +83,7 @@ class Lanes:
         self.protocol = protocol
         method, sort = protocol.ir.lane or ("", _sort_of_most(protocol.ir))
         self.method = method
+        self._unchanged: dict[State | None, dict[str, object]] = {}
         activate(protocol.context)
         self.elements: list[Any] = [] if sort is None else list(elements(sort.cls, protocol.context.sizes[sort.cls]))
         own = [v for v in protocol.ir.variables if v.kind != "history" and v.keys == (sort,) and not v.channels]
@@ -96,7 +98,7 @@ class Lanes:
         rows = [Row(0, "all start" if starts else "some time later", self.cells(trace.initial, trace.initial))]
         notes, by_channel = rule_notes(self.protocol, trace), senders(self.protocol, trace)
         for number, (step, state) in enumerate(trace.steps, start=1):
-            caption = self.caption(step, trace.states[number - 1], state)
+            caption = self.caption(step, trace.states[number - 1], state, trace.initial)
             sent = by_channel.get(number) or self._sent(trace, number, step)
             rows.append(Row(number, caption, self.cells(trace.initial, state), self.acting(step), sent, notes.get(number, "")))
         return Diagram(tuple(map(show, self.elements)), legend(self.protocol), tuple(rows), trace.loop)
@@ -109,7 +111,7 @@ class Lanes:
         """The state of each lane."""
         activate(self.protocol.context)
         if self.method:
-            frame = self.protocol.frame(state)
+            frame = self._frame(state, initial)
             return tuple(self._cell(frame, element) for element in self.elements)
         return tuple(" ".join(self._parts(initial, state, element)) for element in self.elements)
 
@@ -137,7 +139,7 @@ class Lanes:
                 named = variable.name if variable.value_type == BOOL and value else f"{variable.name}={show(value)}"
                 yield named if len(self.in_cells) > 1 else show(value)
 
-    def caption(self, step: Step, before: State, after: State) -> str:
+    def caption(self, step: Step, before: State, after: State, initial: State | None = None) -> str:
         """What happens in a step, in the words of the spec."""
         text = self.protocol.ir.action(step.action).caption
         if not text:
@@ -146,9 +148,17 @@ class Lanes:
         names: dict[str, Any] = {}
         for source in reversed(sources_of(type(self.protocol))):
             names |= source.names
-        names |= {**dict(step.arguments), "self": self.protocol.frame(after)}
+        names |= {**dict(step.arguments), "self": self._frame(after, initial)}
         with _users_code(self.protocol.ir.action(step.action).place, f"the caption of {step}"):
             return write_caption(text, names)
+
+    def _frame(self, state: State, initial: State | None) -> Protocol:
+        """`self` for a caption or a lane. These may also read variables that are switched off."""
+        if initial not in self._unchanged:
+            self._unchanged[initial] = switched_off_values(self.protocol, initial)
+        frame: Protocol = self.protocol.frame(state)
+        vars(frame).update(self._unchanged[initial])
+        return frame
 
     def _beside(self, state: State) -> State:
         """The part of the state that the cells do not show."""

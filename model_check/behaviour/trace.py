@@ -40,13 +40,21 @@ class Origin:
     def arguments(self) -> list[str]:
         """The origin as arguments of the command line."""
         found = [self.spec]
-        for name, size in self.scope.sizes.items():
+        for name, size in {**self.scope.sizes, **dict.fromkeys(self._turned_off(), 0)}.items():
             found += [scope_option(name), str(size)]
         for rule in self.without:
             found += ["--without", rule]
         for sort, system in self.quorums:
             found += ["--quorums", f"{sort}={system}"]
         return found
+
+    def _turned_off(self) -> list[str]:
+        """The switches that are off, but that a command would turn on by default."""
+        if self.protocol is None or self.protocol.default_scope is None:
+            return []
+        default = self.protocol.default_scope.sizes
+        off = (name for name, _ in self.protocol.ir.switches if name not in self.scope.sizes)
+        return [name for name in off if default.get(name)]
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,7 @@ from model_check.behaviour.endless import instances
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, guarded, well_typed
 from model_check.behaviour.explain import Explanation, explain
 from model_check.behaviour.gate import Grounds, caveats_of, objection
+from model_check.behaviour.switches import refuse_switched_off
 from model_check.behaviour.trace import Origin, Trace, short
 from spec.former_names import present_name
 from spec.language import Protocol, SpecError, State, Step, ir
@@ -157,6 +158,8 @@ def resolve_names(protocol: Protocol, kind: str, wanted: str | tuple[str, ...], 
     wanted = (wanted,) if isinstance(wanted, str) else wanted
     known = tuple(p.name for p in protocol.ir.of_kind("constraint")) if kind == "constraint" else properties_of(protocol)
     found = tuple(present_name(name.replace("-", "_"), known) for name in wanted)
+    for name in found:
+        refuse_switched_off(protocol, name)
     check_names(f"{protocol.ir.name}: {kind}", found, (*known, *more))
     return found
 

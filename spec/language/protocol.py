@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import ast
+import copy
 import functools
 import itertools
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from types import FunctionType
 from typing import Any, ClassVar, Self, TypeVar, cast, overload
 
@@ -23,7 +24,7 @@ from spec.language.live.witness import compare, compare_instance
 from spec.language.parser import read_protocol
 from spec.language.set_order import AscendingSet, ascending, order_matters
 from spec.language.source import class_text
-from spec.language.switches import with_switches
+from spec.language.switches import init_with, with_switches
 from spec.language.types import SortType, elements_of
 from spec.language.values import ChannelSlot, Map, Seq, quorums, rule_id, show, sort_key, subsets
 from spec.quorums import majorities
@@ -507,12 +508,24 @@ def _set_switches(protocol: Protocol, has_quorums: bool) -> dict[str, bool]:
     if not values:
         return values
     on = frozenset(name for name in values if values[name])
-    off = [f"{name} (--{name.replace('_', '-')} 1)" for name in values if name not in on]
     vars(protocol)["ir"] = _switched(cls, on)  # type: ignore[arg-type]  # classes are hashable
-    vars(protocol)["leaves_out"] = ", ".join(filter(None, [cls.leaves_out, *off]))
     if has_quorums and on and not tree.sorts_with_quorums(protocol.ir):
         raise ScopeError(f"with {' and '.join(sorted(on))}, {cls.ir.name} does not use a quorum system; leave out the one or the other")
     return values
+
+
+def with_variables_of(defined: tree.ProtocolIR, protocol: Protocol) -> Protocol:
+    """The same protocol, but its states also have the variables that its switches have taken out.
+
+    `defined` is an IR of its class from before that.
+    """
+    if len(protocol.ir.variables) == len(defined.variables):
+        return protocol
+    whole = copy.copy(protocol)
+    init = init_with(defined, protocol.scope.sizes)
+    vars(whole)["ir"] = replace(protocol.ir, init=init, variables=defined.variables)
+    whole._names = tuple(variable.name for variable in defined.variables)
+    return whole
 
 
 @until_read_again

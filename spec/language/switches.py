@@ -7,7 +7,7 @@ in it. So a part that is off costs a search nothing, and does not show in states
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import fields, replace
 from itertools import combinations
 from typing import Any, TypeGuard
@@ -39,6 +39,13 @@ def with_switches(protocol: ir.ProtocolIR, on: Collection[str]) -> ir.ProtocolIR
     return _with_values(protocol, {name: name in on for name, _ in protocol.switches})
 
 
+def init_with(protocol: ir.ProtocolIR, on: Collection[str]) -> ir.Action:
+    """The `init` for these switches. It still sets the variables of the parts that are off."""
+    setter = _Setter({name: name in on for name, _ in protocol.switches})
+    init: ir.Action = setter.visit(protocol.init)
+    return init
+
+
 def without_switches(protocol: ir.ProtocolIR, names: Collection[str]) -> ir.ProtocolIR:
     """The IR in which these switches are off for good. The others stay switches."""
     found = _with_values(protocol, dict.fromkeys(names, False))
@@ -64,19 +71,27 @@ def _with_values(protocol: ir.ProtocolIR, values: Mapping[str, bool]) -> ir.Prot
     return replace(found, init=init, variables=variables)
 
 
-def switches_for(protocol: ir.ProtocolIR, rule: str, scope: Scope) -> tuple[str, ...]:
-    """The fewest switches that a scope must also turn on, so that some step meets a rule."""
-    on = [name for name, _ in protocol.switches if scope.sizes.get(name)]
-    off = [name for name, _ in protocol.switches if name not in on]
-    if not off:
-        return ()
-    for count in range(len(off) + 1):
-        for more in combinations(off, count):
-            found = with_switches(protocol, (*on, *more))
-            nodes = ir.walk_all((found.init, *found.actions))
-            if any(isinstance(n, ir.Require | ir.InForce) and n.rule == rule for n in nodes):
-                return more
-    return ()
+def switches_for(protocol: ir.ProtocolIR, rule: str, scope: Scope) -> dict[str, int]:
+    """The fewest switches that a scope must set otherwise, so that some step meets a rule."""
+
+    def meets_rule(found: ir.ProtocolIR) -> bool:
+        nodes = ir.walk_all((found.init, *found.actions))
+        return any(isinstance(n, ir.Require | ir.InForce) and n.rule == rule for n in nodes)
+
+    return switches_until(protocol, scope, meets_rule)
+
+
+def switches_until(
+    protocol: ir.ProtocolIR, scope: Scope, suits: Callable[[ir.ProtocolIR], bool]
+) -> dict[str, int]:
+    """The fewest switches to change for an IR that suits, with their new values. Empty if none do."""
+    on = {name for name, _ in protocol.switches if scope.sizes.get(name)}
+    names = sorted((name for name, _ in protocol.switches), key=on.__contains__)
+    for count in range(len(names) + 1 if names else 0):
+        for changed in combinations(names, count):
+            if suits(with_switches(protocol, on.symmetric_difference(changed))):
+                return {name: int(name not in on) for name in changed}
+    return {}
 
 
 def _variables_in(protocol: ir.ProtocolIR) -> set[str]:
@@ -99,7 +114,7 @@ class _Setter:
         """Whether a switch makes the first guard of an action false."""
         for statement in action.body:
             if isinstance(statement, ir.Require):
-                return statement.condition is self.false and not statement.rule
+                return self._settles(statement.condition, False) and not statement.rule
             if not isinstance(statement, ir.Let):
                 break
         return False
@@ -107,8 +122,32 @@ class _Setter:
     def empties(self, prop: ir.Property) -> bool:
         """Whether a switch leaves nothing to check of a property."""
         if prop.kind == "witness":
-            return prop.body is self.false
-        return prop.body is self.true and prop.kind in ("invariant", "action_property")
+            return self._settles(prop.body, False)
+        if prop.premise is not None and self._settles(prop.premise, False):
+            return True
+        is_claim = prop.kind in ("invariant", "action_property", *ir.TEMPORAL)
+        return is_claim and self._settles(prop.body, True)
+
+    def _settles(self, expr: ir.Expr, value: bool) -> bool:
+        """Whether the switches give an expression this value, also within helpers and loops."""
+        if self._is_set(expr):
+            return expr is (self.true if value else self.false)
+        # What stands before the switch is still evaluated, and must not fail.
+        return self._always(expr, value) and not (ir.may_lack_value(expr) or ir.may_leave_scope(expr))
+
+    def _always(self, expr: ir.Expr, value: bool) -> bool:
+        match expr:
+            case ir.Not(operand=operand):
+                return self._always(operand, not value)
+            case ir.Call(helper=ir.Helper(body=body)) | ir.LetIn(body=body):
+                return self._always(body, value)
+            case ir.Junction(operator=operator, operands=operands):
+                decides = any if (operator == "or") == value else all
+                return decides(self._always(operand, value) for operand in operands)
+            case ir.Quantifier(operator=operator) if (operator == "all") == value:
+                tests = (test for binder in expr.binders for test in binder.filters)
+                return self._always(expr.body, value) or any(self._always(t, False) for t in tests)
+        return expr is (self.true if value else self.false)
 
     def visit(self, node: Any) -> Any:
         """A part of the IR with the switches set. It is the same object if it has no switch."""

@@ -7,6 +7,7 @@ that each was compiled from.
 - `marks.py`: the kind of a method, as its decorator has set it.
 - `functions.py`: from a function to its text.
 - `members.py`: the methods of a class and of all its bases, in Python's order.
+- `clashes.py`: refuses a class in which a clash of names would drop a part of the spec.
 - `reading.py`: the objects that an IR was made from. If one is replaced, the class is read again.
 - `witness.py`: compares the IR with the live class before any engine runs. It does not use
   `members.py`, so a mistake there ends in a refusal, and not in a wrong verdict.

@@ -13,13 +13,12 @@ from types import FunctionType
 
 from spec.language import ir
 from spec.language.errors import SpecError
+from spec.language.live.clashes import refuse_hiding, refuse_other_kind, shared_helpers
 from spec.language.live.functions import Definition, names_of, read_function
 from spec.language.live.marks import KINDS, Mark, is_generated, mark_of, mark_within
 from spec.language.source import ClassText, Source, class_text, find_class_text
 
 _INSTANCE_NAMES = frozenset({"context", "deadlock", "quorum_systems", "scope", "without"})
-_KINDRED = (("action",), ("invariant", "lemma", "action_property", *ir.TEMPORAL))
-"""A method of one of these groups can be replaced only within its group: it would vanish."""
 
 
 @dataclass(frozen=True)
@@ -53,6 +52,7 @@ class Members:
                 if not is_generated(member):
                     self._enter(owner, name, member)
         self._check_names()
+        self._check_clashes()
 
     def _is_root(self, owner: type, name: str) -> bool:
         """Whether a member belongs to the spec even if nothing calls it."""
@@ -128,9 +128,30 @@ class Members:
 
     def _may_replace(self, owner: type, above: Definition) -> bool:
         """Only a variant, or a mixin of a variant, may change an action of another protocol."""
-        if not any(issubclass(method.owner or object, self.base) for method in above.chain()):
+        protocol = self._protocol_of(owner)
+        if all(self._protocol_of(method.owner) is protocol for method in above.chain()):
             return True
-        return bool(getattr(self._protocol_of(owner), "is_variant", False))
+        return bool(getattr(protocol, "is_variant", False))
+
+    def _may_hide(self, method: Definition, hidden: Definition) -> bool:
+        """Whether a method's class extends that of another, or is a mixin of a variant that does."""
+        owner, protocol = method.owner or object, self._protocol_of(method.owner)
+        if issubclass(owner, hidden.owner or object):
+            return True
+        varied = self._protocol_of(hidden.owner)
+        is_variant = bool(getattr(protocol, "is_variant", False))
+        return is_variant and protocol is not varied and issubclass(protocol, varied)
+
+    def _check_clashes(self) -> None:
+        for method in self.methods.values():
+            refuse_hiding(method, self._may_hide)
+        for name, winner, loser in shared_helpers(self.owners, self._used):
+            # A class below both may have settled the clash.
+            if next(owner for owner in reversed(self.owners) if name in vars(owner)) is winner:
+                first, second = winner.__name__, loser.__name__
+                found = f"{first} and {second} each have their own `{name}`"
+                fix = f"{second} would use that of {first}; rename one of the two"
+                raise place_in(winner, name, self.cls).error(f"{found}, and {fix}")
 
     def adds(self, method: Definition, owner: type) -> bool:
         """Whether the variables of a class come with the same protocol as a method."""
@@ -198,9 +219,8 @@ def _kind_of(source: Source, decorator: ast.expr) -> str:
 
 
 def _check_replacement(method: Definition) -> None:
-    name, above = method.tree.name, method.above
-    if above and method.kind and any(above.kind in group and method.kind not in group for group in _KINDRED):
-        raise method.place.error(f"`{name}` is marked @{method.kind}, and would hide the @{above.kind} of the base class; choose another name")
+    name = method.tree.name
+    refuse_other_kind(method)
     cells = method.function.__closure__ or ()
     if cells and cells[0].cell_contents is not method.owner:
         raise method.place.error(f"`{name}` calls super(), but another class has taken it over; write it again in that class")

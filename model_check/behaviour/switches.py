@@ -1,0 +1,71 @@
+"""The parts of a protocol that its scope has switched off, for all that still names them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from model_check.behaviour.caveats import Caveat, naming
+from model_check.behaviour.evaluation import guarded
+from model_check.behaviour.trace import scope_option
+from spec.language import Protocol, ScopeError, State, ir
+from spec.language.live.reading import reading_of
+from spec.language.protocol import with_variables_of
+from spec.language.switches import switches_until
+
+
+def switched_off(protocol: Protocol) -> tuple[Caveat, ...]:
+    """The switches that are off, and the properties that the switches leave out."""
+    off = [name for name, _ in protocol.ir.switches if name not in protocol.scope.sizes]
+    fix = f"add {_options(dict.fromkeys(off, 1))}"
+    return (
+        *naming("switched_off", "switched off", off, fix, routine=True),
+        *left_out_properties(type(protocol).ir, protocol.ir),
+    )
+
+
+def left_out_properties(whole: ir.ProtocolIR, part: ir.ProtocolIR) -> tuple[Caveat, ...]:
+    """The properties that must hold in a spec, and that its switches have left out."""
+    kept = _names(part)
+    claims = (p for p in whole.properties if p.kind != "witness" and not p.topic)
+    names = (p.name for p in claims if p.name not in kept)
+    return naming("switched_off", "properties of parts that are off", names, routine=True)
+
+
+def refuse_switched_off(protocol: Protocol, name: str) -> None:
+    """Raise ScopeError if an option names an action or a property that is switched off."""
+    whole = type(protocol).ir
+    if name in _names(protocol.ir) or name not in _names(whole):
+        return
+    needed = switches_until(whole, protocol.scope, lambda found: name in _names(found))
+    fix = f"add {_options(needed)}" if needed else "leave it out"
+    raise ScopeError(f"`{name}` belongs to a part of {whole.name} that is switched off; {fix}")
+
+
+def absent_actions(protocol: Protocol) -> set[str]:
+    """The actions that a spec or its bases define, and that are switched off or dropped."""
+    defined = {action.name for action in reading_of(type(protocol)).whole.actions}
+    return defined.union(protocol.dropped_actions) - _names(protocol.ir)
+
+
+def switched_off_values(protocol: Protocol, initial: State | None) -> dict[str, object]:
+    """The variables that are switched off. Each keeps the value that `init` gives it.
+
+    If `init` has a choice, it is the one that gives `initial`, or else the first.
+    """
+    kept = {variable.name for variable in protocol.ir.variables}
+    defined = reading_of(type(protocol)).whole
+    if not defined.switches or len(kept) == len(defined.variables):
+        return {}
+    with guarded(protocol, "init", None):
+        states = with_variables_of(defined, protocol).initial_states()
+    known = set(() if initial is None else initial.items())
+    fitting = [state for state in states if known <= set(state.items())] or states
+    return {name: value for state in fitting[:1] for name, value in state.items() if name not in kept}
+
+
+def _names(protocol: ir.ProtocolIR) -> set[str]:
+    return {a.name for a in protocol.actions} | {p.name for p in protocol.properties}
+
+
+def _options(switches: Mapping[str, int]) -> str:
+    return " ".join(f"{scope_option(name)} {value}" for name, value in switches.items())
