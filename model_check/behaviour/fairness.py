@@ -1,72 +1,123 @@
-"""Fairness conditions: the actions that a protocol names in `weakly_fair` and `strongly_fair`, for each choice of the arguments named there."""
+"""Fairness conditions: the entries of `weakly_fair` and `strongly_fair`, at a scope.
+
+An entry such as `"send(n) or receive(n)"` is one condition for each choice of its parameters. The
+condition is possible if one of its actions is, and happens if one of them does.
+
+An action may stand in several entries. So a step does not have one condition. It has a *label*:
+its action, with each argument that some entry names. A label stands for a set of conditions.
+"""
 
 from __future__ import annotations
 
 import itertools
 import re
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from typing import Any, NoReturn
 
 from spec.language import Protocol, SpecError, Step, ir
 from spec.language.errors import nearest_or
-from spec.language.types import elements_of
+from spec.language.live.reading import reading_of
+from spec.language.types import Type, elements_of
 from spec.language.values import show, sort_key
+
+_FORMS = 'write "action", "action(parameter)" or "one_action or another"'
+
+
+@dataclass(frozen=True)
+class Part:
+    """An action within an entry, with the parameters for which it is fair one by one."""
+
+    action: str
+    parameters: tuple[str, ...]
+
+    def named(self, arguments: tuple[Any, ...]) -> str:
+        """The text for some arguments: `send(n=n1)`."""
+        pairs = zip(self.parameters, arguments, strict=True)
+        given = ", ".join(f"{name}={show(value)}" for name, value in pairs)
+        return f"{self.action}({given})" if given else self.action
+
+
+@dataclass(frozen=True)
+class Entry:
+    """Actions that are fair together. Their parameters correspond by position."""
+
+    parts: tuple[Part, ...]
+    types: tuple[Type, ...]
+    strong: bool
 
 
 @dataclass(frozen=True)
 class Declaration:
-    """An action that is fair, the parameters for which it is fair one by one, and the number of its first condition."""
+    """The labels of a fair action: the parameters that tell them apart, and the first label."""
 
     action: str
     parameters: tuple[tuple[str, int], ...]
     """Each with the number of its values."""
-    strong: bool
     first: int
 
 
+@dataclass(frozen=True)
+class _Condition:
+    entry: Entry
+    arguments: tuple[Any, ...]
+
+
 class Fairness:
-    """The fairness conditions of a protocol at its scope, numbered from 0. `without` names actions whose fairness is ignored."""
+    """The fairness conditions of a protocol at its scope, and the labels of its steps.
+
+    Both are numbered from 0. Each entry that names an action in `without` is ignored.
+    """
 
     def __init__(self, protocol: Protocol, without: tuple[str, ...] = ()) -> None:
         self.protocol = protocol
-        self.declared: dict[str, Declaration] = {}
-        self.names: list[str] = []
-        self.strong: list[bool] = []
-        for strong, texts in ((False, protocol.weakly_fair), (True, protocol.strongly_fair)):
-            if not isinstance(texts, (tuple, list)) or not all(isinstance(text, str) for text in texts):
-                place, name = protocol.ir.place, "strongly_fair" if strong else "weakly_fair"
-                raise SpecError(f'`{name}` is not a tuple of texts; write {name} = ("action",) with the comma', place.file, place.line, place.column)
-            for text in texts:
-                self._declare(text, strong)
-        for name in without:
-            if name not in self.declared:
-                raise SpecError(f"{protocol.ir.name} has no fairness for `{name}`; it has some for {', '.join(self.declared) or 'no action'}")
-        self.ignored = frozenset(number for number, name in enumerate(self.names) if name.partition("(")[0] in without)
+        written = _read_entries(protocol)
+        _check_unfair(protocol, written, without)
+        self.entries = list(_switched_on(protocol, written))
+        conditions = [
+            _Condition(entry, arguments)
+            for entry in self.entries
+            for arguments in self._choices(entry.types)
+        ]
+        self.names = [" or ".join(p.named(c.arguments) for p in c.entry.parts) for c in conditions]
+        self.strong = [condition.entry.strong for condition in conditions]
+        self.ignored = frozenset(
+            number
+            for number, condition in enumerate(conditions)
+            if any(part.action in without for part in condition.entry.parts)
+        )
         """The numbers of the conditions that do not count."""
+        self.declared: dict[str, Declaration] = {}
+        self.conditions: list[frozenset[int]] = []
+        """For each label, the conditions that its steps meet."""
+        numbers = {condition: number for number, condition in enumerate(conditions)}
+        for action in fair_actions(self.entries):
+            self._declare(action, numbers)
 
-    def _declare(self, text: str, strong: bool) -> None:
-        """Read an entry such as `send` or `send(n, m)`."""
-        place = self.protocol.ir.place
-        found = re.fullmatch(r"(\w+)(?:\(([\w, ]+)\))?", text)
-        actions = {a.name: a for a in self.protocol.ir.actions}
-        if found is None or found[1] not in actions or found[1] in self.declared:
-            instead = nearest_or(text, actions, 'write "action", or "action(parameter)"')
-            fault = "is there twice; remove one" if found is not None and found[1] in self.declared else f"names no action; {instead}"
-            raise SpecError(f"fairness: `{text}` {fault}", place.file, place.line, place.column)
-        wanted = [name.strip() for name in (found[2] or "").split(",") if name.strip()]
-        binders = {b.name: b for b in actions[found[1]].parameters}
-        for name in wanted:
-            if name not in binders or not isinstance(binders[name].domain, ir.SortDomain):
-                message = f"fairness: `{text}`: `{name}` is not a parameter of `{found[1]}` that goes through a sort; leave it out"
-                raise SpecError(message, place.file, place.line, place.column)
-        values = [(name, elements_of(binders[name].type, self.protocol.context.sizes)) for name in wanted]
-        self.declared[found[1]] = Declaration(found[1], tuple((name, len(of)) for name, of in values), strong, len(self.names))
-        for chosen in itertools.product(*(of for _, of in values)):
-            arguments = ", ".join(f"{name}={show(value)}" for (name, _), value in zip(values, chosen, strict=True))
-            self.names.append(f"{found[1]}({arguments})" if arguments else found[1])
-            self.strong.append(strong)
+    def _choices(self, types: tuple[Type, ...]) -> Iterator[tuple[Any, ...]]:
+        return itertools.product(*(elements_of(t, self.protocol.context.sizes) for t in types))
+
+    def _declare(self, action: str, numbers: Mapping[_Condition, int]) -> None:
+        """Number the labels of an action."""
+        mentions = [(e, part) for e in self.entries for part in e.parts if part.action == action]
+        types = {
+            name: type_
+            for entry, part in mentions
+            for name, type_ in zip(part.parameters, entry.types, strict=True)
+        }
+        sizes = self.protocol.context.sizes
+        counts = tuple((name, len(elements_of(type_, sizes))) for name, type_ in types.items())
+        self.declared[action] = Declaration(action, counts, len(self.conditions))
+        for arguments in self._choices(tuple(types.values())):
+            chosen = dict(zip(types, arguments, strict=True))
+            met = (
+                _Condition(entry, tuple(chosen[name] for name in part.parameters))
+                for entry, part in mentions
+            )
+            self.conditions.append(frozenset(numbers[condition] for condition in met))
 
     def of(self, step: Step) -> int:
-        """The number of the condition that a step belongs to; -1 if there is none."""
+        """The label of a step; -1 if its action is not fair."""
         declared = self.declared.get(step.action)
         if declared is None:
             return -1
@@ -74,3 +125,83 @@ class Fairness:
         for name, size in declared.parameters:
             number = number * size + int(sort_key(chosen[name]))
         return declared.first + number
+
+    def met_by(self, step: Step) -> frozenset[int]:
+        """The conditions that a step belongs to."""
+        label = self.of(step)
+        return self.conditions[label] if label >= 0 else frozenset()
+
+
+def fair_actions(entries: list[Entry]) -> list[str]:
+    """The actions that some entries name, each once."""
+    return list(dict.fromkeys(part.action for entry in entries for part in entry.parts))
+
+
+def _check_unfair(protocol: Protocol, entries: list[Entry], without: tuple[str, ...]) -> None:
+    fair = fair_actions(entries)
+    for name in without:
+        if name not in fair:
+            found = f"{protocol.ir.name} has no fairness for `{name}`"
+            raise SpecError(f"{found}; it has some for {', '.join(fair) or 'no action'}")
+
+
+def _switched_on(protocol: Protocol, entries: list[Entry]) -> Iterator[Entry]:
+    """The entries without the actions that a switch has taken out. These are never possible."""
+    present = {action.name for action in protocol.ir.actions}
+    for entry in entries:
+        if parts := tuple(part for part in entry.parts if part.action in present):
+            yield Entry(parts, entry.types, entry.strong)
+
+
+def _read_entries(protocol: Protocol) -> list[Entry]:
+    """The entries of both lists. Raises SpecError for one that is wrong."""
+    found: list[Entry] = []
+    for name, strong in (("weakly_fair", False), ("strongly_fair", True)):
+        texts = getattr(protocol, name)
+        if not isinstance(texts, tuple | list) or not all(isinstance(text, str) for text in texts):
+            instead = f'write {name} = ("action",) with the comma, or ("one_action or another",)'
+            raise protocol.ir.place.error(f"`{name}` is not a tuple of texts; {instead}")
+        for text in texts:
+            entry = _EntryReader(protocol, text).read(strong)
+            if any(set(entry.parts) == set(other.parts) for other in found):
+                raise protocol.ir.place.error(f"fairness: `{text}` is there twice; remove one")
+            found.append(entry)
+    return found
+
+
+class _EntryReader:
+    """Reads the text of one entry."""
+
+    def __init__(self, protocol: Protocol, text: str) -> None:
+        self.text, self.place = text, protocol.ir.place
+        self.actions = {a.name: a for a in reading_of(type(protocol)).whole.actions}
+
+    def read(self, strong: bool) -> Entry:
+        parts = tuple(map(self._part, re.split(r"\s+or\s+", self.text)))
+        types, *others = map(self._types, parts)
+        if any(other != types for other in others):
+            instead = "name parameters of the same types in each, or write an entry for each action"
+            self._refuse(f"`{self.text}` names different parameters in its actions; {instead}")
+        return Entry(parts, types, strong)
+
+    def _part(self, text: str) -> Part:
+        found = re.fullmatch(r"(\w+)(?:\(([\w, ]+)\))?", text)
+        if found is None or found[1] not in self.actions:
+            joins = re.search(r"[|+&]|\\/|\sand\s|^[^(]*,", text)
+            instead = _FORMS if joins else nearest_or(text, self.actions, _FORMS)
+            self._refuse(f"`{text}` names no action; {instead}")
+        names = tuple(name.strip() for name in (found[2] or "").split(",") if name.strip())
+        if len(set(names)) < len(names):
+            self._refuse(f"`{text}` names a parameter twice; name each once")
+        return Part(found[1], names)
+
+    def _types(self, part: Part) -> tuple[Type, ...]:
+        binders = {binder.name: binder for binder in self.actions[part.action].parameters}
+        for name in part.parameters:
+            if name not in binders or not isinstance(binders[name].domain, ir.SortDomain):
+                found = f"`{name}` is not a parameter of `{part.action}` that goes through a sort"
+                self._refuse(f"`{self.text}`: {found}; leave it out")
+        return tuple(binders[name].type for name in part.parameters)
+
+    def _refuse(self, message: str) -> NoReturn:
+        raise self.place.error(f"fairness: {message}")

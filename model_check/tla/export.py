@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from model_check.behaviour.fairness import Fairness
 from model_check.behaviour.history import unread_history, without_history
 from model_check.tla.comments import block, prose
 from model_check.tla.module import Module
@@ -118,7 +119,7 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
     lines += ["    None = None"] if module.has_none else []
     # Symmetry would merge loops, so TLC must not check temporal properties with it.
     endless = [] if symmetry else [p.name for kind in ir.TEMPORAL for p in module.ir.of_kind(kind)]
-    fair = endless and (module.protocol.weakly_fair or module.protocol.strongly_fair)
+    fair = endless and Fairness(module.protocol).entries
     lines = [f"SPECIFICATION {'FairSpec' if fair else 'Spec'}", *(["", "CONSTANTS", *lines] if lines else [])]
     lines += ["", "INVARIANT TypeOK", *(f"INVARIANT {p.name}" for p in module.ir.of_kind("invariant"))]
     lines += [f"PROPERTY {name}" for name in (*(p.name for p in module.ir.of_kind("action_property")), *endless, *refined)]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from model_check.behaviour.evaluation import abstraction
-from model_check.behaviour.fairness import Fairness
+from model_check.behaviour.fairness import Entry, Fairness, Part
 from model_check.behaviour.known_kinds import refuse_unknown_kinds
 from model_check.tla import layout as tla
 from model_check.tla.bounds import stays
@@ -250,30 +250,41 @@ class Module:
 
     def fairness(self) -> list[str]:
         """Fairness, and the specification with it. Empty if the protocol has none."""
-        declared = Fairness(self.protocol).declared.values()
-        conditions = [Bullet(self._fair(self.ir.action(d.action), set(dict(d.parameters)), "SF" if d.strong else "WF")) for d in declared]
+        conditions = [Bullet(self._fair(entry)) for entry in Fairness(self.protocol).entries]
         if not conditions:
             return []
         return [definition("Fairness", [], tla.bulleted(conditions)), "FairSpec == Spec /\\ Fairness"]
 
-    def _fair(self, action: ir.Action, given: set[str], operator: str) -> Piece:
-        """The fairness of an action, one by one for the given parameters. A step that would leave the scope counts as possible."""
-        each, some = (tuple(b for b in action.parameters if (b.name in given) is wanted) for wanted in (True, False))
-        translate = Translator(self)
+    def _fair(self, entry: Entry) -> Piece:
+        """The fairness of an entry's actions. A step that would leave the scope is possible."""
+        translate, first = Translator(self), entry.parts[0]
+        operator = "SF" if entry.strong else "WF"
 
-        def applied(name: str) -> Piece:
-            return translate.quantify("\\E", some, lambda: tla.application(name, [translate.bound[b.name] for b in action.parameters]))
+        def applied(part: Part, name: str) -> Piece:
+            binders = self.ir.action(part.action).parameters
+            others = tuple(binder for binder in binders if binder.name not in part.parameters)
+
+            def call() -> Piece:
+                return tla.application(name, [translate.bound[b.name] for b in binders])
+
+            with translate.scope():
+                shared = [translate.bound[parameter] for parameter in first.parameters]
+                translate.bound.update(zip(part.parameters, shared, strict=True))
+                return translate.quantify("\\E", others, call)
 
         def condition() -> Piece:
-            taken = applied(action.name)
-            if action.name not in self._leaving:
+            taken = tla.junction("\\/", [applied(part, part.action) for part in entry.parts])
+            at_edge = [part for part in entry.parts if part.action in self._leaving]
+            if not at_edge:
                 return tla.hang(f"{operator}_vars(", taken, ")")
             step = tla.hang("<<", taken, ">>_vars")
-            possible = tla.junction("\\/", [tla.hang("ENABLED ", step, level=tla.NOT), applied(self._leaving[action.name])])
+            leaves = [applied(part, self._leaving[part.action]) for part in at_edge]
+            possible = tla.junction("\\/", [tla.hang("ENABLED ", step, level=tla.NOT), *leaves])
             always = "[]<>" if operator == "WF" else "<>[]"
             return tla.junction("\\/", [tla.hang(always, tla.negation(possible), level=tla.NOT), tla.hang("[]<>", step, level=tla.NOT)])
 
-        return translate.quantify("\\A", each, condition)
+        each = (b for b in self.ir.action(first.action).parameters if b.name in first.parameters)
+        return translate.quantify("\\A", tuple(each), condition)
 
     def refinement(self) -> list[str]:
         """An instance of the abstract module, and the property that every behaviour is one of the abstract protocol, with its name.

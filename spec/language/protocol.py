@@ -212,7 +212,11 @@ class Protocol:
     order: ClassVar[tuple[type, ...]] = ()
     """For a proof: the sorts from the highest to the lowest; functions lead down."""
     weakly_fair: ClassVar[tuple[str, ...]] = ()
-    """For liveness: actions that happen in the end if they stay possible. `"send"` is the action with any arguments, `"send(n)"` is it for each n."""
+    """For liveness: actions that happen in the end if they stay possible.
+
+    `"send"` is the action with any arguments, and `"send(n)"` is the action for each n.
+    With `"send(n) or receive(n)"`, one of the two happens if one or the other stays possible.
+    """
     strongly_fair: ClassVar[tuple[str, ...]] = ()
     """For liveness: actions that happen in the end if they are possible again and again."""
     theorems: ClassVar[tuple[str, ...]] = ()

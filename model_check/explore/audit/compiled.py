@@ -22,7 +22,7 @@ _MOST_PERMUTATIONS = 1500
 
 @dataclass(frozen=True)
 class Successor:
-    """A step as compiled code knows it. `condition` is its fairness condition, or -1."""
+    """A step as compiled code knows it. `condition` is its label for fairness, or -1."""
 
     action: str
     condition: int
@@ -36,7 +36,7 @@ class Expansion:
     successors: list[Successor]
     fingerprints: dict[State, int]
     leaving: set[int]
-    """The fairness conditions of the steps that would leave the scope."""
+    """The labels of the fair steps that would leave the scope."""
 
 
 class CompiledAudit:

@@ -27,8 +27,8 @@ class Graph:
         starts: The number of initial states, which come first.
         sources: The state that each step leaves, in ascending order. Steps that change nothing are left out.
         targets: The state that it leads to.
-        labels: The number of its fairness condition, or -1.
-        limits: Pairs of a state and a fairness condition whose step would leave the scope there.
+        labels: Its label (`Fairness.of`), or -1.
+        limits: Pairs of a state and a label whose step would leave the scope there.
         truth: A row for each state, a column for each instance of a temporal property: 1 if the predicate is true, plus 2 if the premise is.
         is_state: Whether the state with this number is this one.
         code: The module that has the functions of `cycles.py`, perhaps compiled.

@@ -37,11 +37,11 @@ def taken(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> T
 def unfair(protocol: Protocol, fairness: Fairness, trace: Trace) -> list[str]:
     """The fairness conditions that a lasso does not meet."""
     assert trace.loop is not None
-    taken = {fairness.of(step) for step, _ in trace.steps[trace.loop :]}
+    taken = {number for step, _ in trace.steps[trace.loop :] for number in fairness.met_by(step)}
     possible = []
     for state in trace.states[trace.loop :]:
         moving = (step for step, after in attempts(protocol, state) if isinstance(after, LeavesScope) or (isinstance(after, State) and after != state))
-        possible.append({fairness.of(step) for step in moving})
+        possible.append({number for step in moving for number in fairness.met_by(step)})
     found = []
     for number, name in enumerate(fairness.names):
         here = [number in those for those in possible]

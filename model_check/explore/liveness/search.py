@@ -40,9 +40,10 @@ class Search:
         self.first = np.searchsorted(graph.sources, np.arange(graph.size + 1, dtype=graph.sources.dtype)).astype(np.int64)
         # Sets of conditions are bit masks: one array for each 62 conditions, because an element has 63 bits.
         self.strong = [_mask(fairness.strong[low : low + _WORD]) for low in range(0, len(fairness.strong), _WORD)]
-        self.bits = np.zeros((len(self.strong), len(fairness.strong) + 1), np.int64)
-        for condition in set(range(len(fairness.strong))) - fairness.ignored:
-            self.bits[condition // _WORD, condition + 1] = 1 << condition % _WORD
+        self.bits = np.zeros((len(self.strong), len(fairness.conditions) + 1), np.int64)
+        for label, conditions in enumerate(fairness.conditions):
+            for condition in conditions - fairness.ignored:
+                self.bits[condition // _WORD, label + 1] |= 1 << condition % _WORD
         self.possible = [self._conditions(bits, np.zeros(graph.size, np.int64)) for bits in self.bits]
         self.possible_beyond = [mask.copy() for mask in self.possible]
         for mask, bits in zip(self.possible_beyond, self.bits, strict=True):
@@ -158,6 +159,11 @@ class Search:
             state = int(self.graph.sources[way[-1]])
         return way[::-1]
 
+    def _steps_of(self, condition: int) -> Mask:
+        """For each step of the graph, whether it meets a fairness condition."""
+        by_label: Mask = self.bits[condition // _WORD] >> condition % _WORD & 1 != 0
+        return by_label[self.graph.labels + 1]
+
     def _loop(self, entry: int, inside: Mask, needed: Mask) -> tuple[list[int], list[int]]:
         """Steps from the entry of a fair component to a loop, and the loop, which meets every fairness condition and has a needed state."""
         graph = self.graph
@@ -181,9 +187,10 @@ class Search:
             if (impossible == inside).all():
                 continue
             visited = {entry, *(int(graph.targets[e]) for e in loop)}
-            if any(graph.labels[e] == condition for e in loop) or (not strong and any(impossible[v] for v in visited)):
+            meets = self._steps_of(condition)
+            if any(meets[e] for e in loop) or (not strong and any(impossible[v] for v in visited)):
                 continue
-            taking = np.flatnonzero(inner & (graph.labels == condition))
+            taking = np.flatnonzero(inner & meets)
             goal = np.zeros_like(inside) if strong else impossible.copy()
             goal[graph.sources[taking]] = True
             at = go(goal)

@@ -22,7 +22,7 @@ class GraphExplorer(Explorer):
     """One search for safety and liveness. Safety comes first: what hinders the graph is raised by `graph`, not by `run`."""
 
     def __init__(self, protocol: Protocol, options: Options, fairness: Fairness) -> None:
-        if len(fairness.names) > kernel.MOST_SUCCESSORS:
+        if len(fairness.conditions) > kernel.MOST_SUCCESSORS:
             raise NotCompilable(f"there are more than {kernel.MOST_SUCCESSORS:,} fairness conditions, the most for the native engine")
         super().__init__(protocol, options, fairness)
         for b in self.buffers:

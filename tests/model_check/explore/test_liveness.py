@@ -47,6 +47,7 @@ def random_graph(chance: random.Random) -> tuple[Graph, SimpleNamespace]:
     limits = np.array([(chance.randrange(size), chance.randrange(CONDITIONS)) for _ in range(chance.choice([0, 0, 1]))], np.int64).reshape(-1, 2)
     truth = np.array([chance.randrange(4) for _ in range(size)], np.int64)
     fairness = SimpleNamespace(ignored=frozenset(), names=["a", "b", "c"], strong=[chance.random() < 0.5 for _ in range(CONDITIONS)])
+    fairness.conditions = [frozenset({label}) for label in range(CONDITIONS)]
     return Graph(1, *moving.T, limits, truth, lambda i, s: False), fairness
 
 
@@ -293,7 +294,8 @@ def test_fairness_names_actions_and_their_parameters() -> None:
         "tick(n)": "`n` is not a parameter of `tick`",
         "tick()": "names no action",
     }.items():
-        wrong = type("Wrong", (SimpleNamespace,), {})(ir=Clock.ir, weakly_fair=(text,), strongly_fair=(), context=Clock().context)
+        wrong = Clock()
+        wrong.weakly_fair = (text,)
         with pytest.raises(SpecError, match=message.replace("(", r"\(").replace(")", r"\)")):
             Fairness(wrong)
     with pytest.raises(SpecError, match="has no fairness for `tock`"):
