@@ -10,12 +10,14 @@ from rich.text import Text
 
 from ionian.cli.common import after_counterexample, engine_option, full_option, rebuild, stats_option, workers_option
 from ionian.cli.files import html_option, output_option, write_counterexample, write_json
-from ionian.report.check import console, live_progress, print_next, print_result, put
+from ionian.report.check import console, live_progress, print_end, print_next, print_origin, print_result, put
 from model_check.behaviour.interrupts import report
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.behaviour.wording import counted, duration
-from model_check.explore.rule_removal import Experiment, RemovalResult, experiments_for, run_experiment, with_covering
+from model_check.explore.removals import Removals
+from model_check.explore.result import Result
+from model_check.explore.rule_removal import RemovalResult, experiments_for, run_experiment, with_covering
 from spec.language import SpecError
 from spec.language.errors import did_you_mean
 from spec.language.values import rule_id
@@ -37,7 +39,7 @@ def break_rules(
     """Remove each rule in turn: what goes wrong?
 
     Each rule of SPEC is removed and the protocol checked again, in a scope just large enough to show what the rule prevents. Exit status: 0 if
-    each removal violates a property, 1 if one does not, 3 if a search was stopped.
+    each removal violates a property, 1 if one does not or if SPEC is violated with all its rules, 3 if a search was stopped.
     """
     if html_file is not None and len(rules) != 1:
         raise click.UsageError("--html shows the run of one rule; choose the rule with --rule RULE")
@@ -51,28 +53,41 @@ def break_rules(
     if cover is not None:
         chosen = [with_covering(protocol, experiment, cover) for experiment in chosen]
     report.follows = len(chosen) == 1
-    found: list[RemovalResult] = []
+    removals = Removals(protocol, chosen)
     with suppress(KeyboardInterrupt):  # between two searches
         for experiment in chosen:
             with live_progress(console(stderr=True)) as progress:
-                found.append(run_experiment(protocol, experiment, workers, progress, engine))
+                removal = run_experiment(protocol, experiment, workers, progress, engine)
+                removals.add(removal, workers, engine, progress)
+            if removals.violated is not None:
+                break
             if rules:
-                print_result(console(), found[-1].result, full=full, stats=stats)
+                print_result(console(), removal.result, full=full, stats=stats)
                 print_next(console(), after_counterexample(html_file))
             else:
-                _print(spec, found[-1], stats, engine, cover)
-            if found[-1].result.stopped == "interrupted":
+                _print(spec, removal, stats, engine, cover)
+            if removals.is_interrupted:
                 break
-    if found:
-        result = found[0].result
+    violated = removals.violated
+    if removals.found:
+        result = removals.found[0].result if violated is None else violated
         write_counterexample(None, html_file, rebuild(result.origin if result.trace is None else result.trace.origin), result.trace)
-    write_json(json_file, {"spec": spec, "rules": [b.to_json() for b in found]})
-    if not rules:
-        _sum_up(found, chosen)
-    verdicts = {b.result.verdict for b in found}
-    if "holds" in verdicts:
-        return EXIT_STATUS["violated"]
-    return EXIT_STATUS["holds" if verdicts == {"violated"} and len(found) == len(chosen) else "inconclusive"]
+    write_json(json_file, {"spec": spec, **removals.to_json()})
+    if violated is not None:
+        _print_violated(violated, full)
+    elif rules:
+        _print_caveats(removals)
+    else:
+        _sum_up(removals)
+    return EXIT_STATUS[removals.verdict]
+
+
+def _print_violated(result: Result, full: bool) -> None:
+    """Print the run in which the spec goes wrong although it has all its rules."""
+    out = console()
+    print_origin(out, result.origin)
+    found = f"{result.property}, with all rules in force; correct the spec before you remove a rule"
+    print_end(out, result, f"the spec as it is violates {found}", full=full)
 
 
 def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: bool | None) -> None:
@@ -81,7 +96,7 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: b
     if result.verdict == "violated":
         what = Text(f"breaks {result.property} in {counted(removal.length, 'step')}", style="not bold")
     else:
-        what = Text("breaks nothing" if result.verdict == "holds" else f"not known: {result.stopped}", style="bold red")
+        what = Text("breaks nothing" if result.verdict == "holds" else f"not known: {result.stopped or result.objection}", style="bold red")
     out.print(Text(f"{removal.rule}: ", style="bold") + what)
     same_cover = {None: "", True: " --cover", False: " --no-cover"}[cover]
     same_engine = "" if engine == "native" else f" --engine {engine}"
@@ -93,18 +108,22 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: b
         put(out, f"{scope}, {counted(result.distinct_states, 'state')}, {duration(removal.seconds)}{bounds}", 2, style="dim")
 
 
-def _sum_up(found: list[RemovalResult], chosen: list[Experiment]) -> None:
+def _sum_up(removals: Removals) -> None:
     """Print how many rules are necessary."""
-    out = console()
+    out, found, chosen = console(), removals.found, removals.chosen
     necessary = sum(b.result.verdict == "violated" for b in found)
     out.print()
     for name, meaning in dict.fromkeys((b.result.property, b.result.explanation.doc.partition("\n")[0]) for b in found if b.result.explanation):
         if meaning:
             put(out, f"{name}: {meaning}", 0, style="dim")
-    if necessary == len(chosen):
+    if removals:
         which = f"Each of these {necessary} rules" if necessary > 1 else "This rule"
         put(out, f"{which} is necessary: removing it violates a property.", 0, style="bold green")
-        return
-    put(out, f"{necessary} of {counted(len(chosen), 'rule')} shown to be necessary", 0, style="bold")
-    if untried := len(chosen) - len(found):
-        put(out, f"interrupted: {counted(untried, 'rule')} not tried", 0, style="bold red")
+    else:
+        put(out, f"{necessary} of {counted(len(chosen), 'rule')} shown to be necessary", 0, style="bold")
+    _print_caveats(removals)
+
+
+def _print_caveats(removals: Removals) -> None:
+    for caveat in removals.caveats:
+        put(console(), str(caveat), 0, style="bold red" if caveat.effect == "not_green" else "yellow")

@@ -8,7 +8,7 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
-from ionian.report.check import print_change, print_counterexample, print_end, print_explanation, print_origin, print_steps, print_verdict, put
+from ionian.report.check import print_change, print_counterexample, print_end, print_explanation, print_judgement, print_origin, print_steps, put
 from ionian.report.cross_check import MISSED, print_cross_check, refuted
 from model_check.behaviour.wording import counted, duration, number
 from model_check.bounded.bmc import BmcResult
@@ -44,31 +44,11 @@ def _print_depths(out: Console, result: BmcResult) -> None:
 
 def _where(result: BmcResult) -> str:
     """The meaning of the verdict."""
-    if result.verdict == "holds":
-        return f"within this scope for {counted(result.depth, 'step')}; longer behaviours were not checked{not_checked(result.not_checked)}"
-    if result.objection:
-        return _objection(result)
     if result.cross_check is not None and result.cross_check.refutation is not None:
         return refuted(result.cross_check.refutation)
     if result.verdict == "violated":
         return f"{result.property} after {counted(result.depth, 'step')}, the fewest from {result.bounds.start or 'the start'}"
-    covered = f"no violation within {counted(result.depth, 'step')}" if result.depth >= 0 else "nothing was checked"
-    return f"stopped: {result.stopped}; {covered}"
-
-
-def not_checked(names: tuple[str, ...]) -> str:
-    """The end of a verdict that names the properties which a solver cannot check."""
-    return f"; not checked: {', '.join(names)} (use `ionian check`)" if names else ""
-
-
-def _objection(result: BmcResult | InductionResult) -> str:
-    """Why the gate refuses a green verdict, and what to do."""
-    if result.cross_check is not None and result.cross_check.hidden:
-        return result.cross_check.hidden
-    grounds = result.grounds()
-    if grounds is not None and grounds.checked:
-        return f"{result.objection}; raise --slots, add an invariant that limits the set, or use `ionian prove`"
-    return result.objection + (not_checked(result.not_checked) or "; Z3 needs an @invariant or an @action_property")
+    return f"within this scope for {counted(result.depth, 'step')}"
 
 
 def print_induction(out: Console, result: InductionResult, stats: bool = False) -> None:
@@ -95,7 +75,7 @@ def print_induction(out: Console, result: InductionResult, stats: bool = False) 
     if result.trace is not None and result.explanation is not None:
         print_counterexample(out, result.trace, result.explanation)
         out.print()
-    print_verdict(out, result.verdict, _induction_where(result))
+    print_judgement(out, result, _induction_where(result))
 
 
 def _how(result: InductionResult) -> str:
@@ -148,17 +128,13 @@ def _variables_that_matter(protocol: ir.ProtocolIR, found: Counterexample) -> se
 
 def _induction_where(result: InductionResult) -> str:
     """The meaning of the verdict."""
-    if result.verdict == "holds":
-        return f"within this scope: all {len(result.goals)} properties are inductive together{not_checked(result.not_checked)}"
     if result.cross_check is not None and result.cross_check.refutation is not None:
         beyond = f"CPython found this run; Z3 tried only sets of up to {counted(result.slots, 'member')} (--slots)"
         return refuted(result.cross_check.refutation, beyond if result.bounded else MISSED)
     if result.violation is not None:
         return f"{result.property} after {counted(result.violation.depth, 'step')}, the fewest possible"
-    if result.stopped:
-        return f"stopped: {result.stopped}"
     if result.counterexample is not None and result.counterexample.reachable == "reachable":
         return "the step above can happen; correct the spec"
     if result.counterexample is None:
-        return "inductive only if all properties are: leave out --property" if result.untested else _objection(result)
+        return f"within this scope: all {len(result.goals)} properties are inductive together"
     return "no violation found; add an invariant that excludes state 0"

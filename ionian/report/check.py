@@ -13,6 +13,7 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
+from ionian.report.caveats import meaning, routine_lines
 from ionian.report.lanes import print_lanes
 from ionian.report.terminal import TextConsole
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT
@@ -20,12 +21,11 @@ from model_check.behaviour.explain import Explanation
 from model_check.behaviour.lanes import diagram, for_ever
 from model_check.behaviour.progress import live
 from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import EXIT_STATUS, EngineResult
+from model_check.behaviour.verdict import EXIT_STATUS, EngineResult, Judged
 from model_check.behaviour.wording import counted, duration, first_line, in_bytes, number
 from model_check.explore.check import Result
 from model_check.explore.contract import Figures, Progress
 from model_check.explore.estimate import DISK_BYTES, estimate
-from model_check.explore.gaps import Gap, gaps
 from model_check.explore.ladder import Ladder
 from model_check.explore.refine import RefinementResult
 from model_check.explore.simulate import Simulation
@@ -117,18 +117,24 @@ def print_result(out: Console, result: Result, *, full: bool = False, stats: boo
     if result.trace is None and result.unjudged is not None:
         out.print()
         print_trace(out, result.unjudged, full=full)
-    print_end(out, result, _where(result), full=full)
+    print_end(out, result, _where(result), full=full, joint="; but ")
 
 
-def print_end(out: Console, result: EngineResult, where: str, *, full: bool) -> None:
-    """Print the end of a report: the counterexample or the actions that were never taken, then the verdict with its meaning."""
+def print_end(out: Console, result: EngineResult, found: str, *, full: bool, joint: str = "; ") -> None:
+    """Print the end of a report: the counterexample, if there is one, then the verdict."""
     if result.trace is not None and result.explanation is not None:
         out.print()
         print_counterexample(out, result.trace, result.explanation, full=full)
-    elif isinstance(result, Result) and (never := [name for name, count in result.coverage.items() if count.enabled == 0]):
-        put(out, f"never taken: {', '.join(never)}", 0, style="yellow")
     out.print()
-    print_verdict(out, result.verdict, where)
+    print_judgement(out, result, found, joint)
+
+
+def print_judgement(out: Console, result: Judged, found: str, joint: str = "; ") -> None:
+    """Print a result's verdict with all its caveats. `found` is its meaning if none rules it out."""
+    caveats = result.caveats
+    print_verdict(out, result.verdict, meaning(found, caveats, joint if result else "; "))
+    for line in routine_lines(caveats):
+        put(out, line, 0, style="dim")
 
 
 def print_verdict(out: Console, verdict: str, where: str) -> None:
@@ -188,20 +194,6 @@ def _print_audit(out: Console, result: Result | Simulation, stats: bool) -> None
     if result.audited_states and EXIT_STATUS[result.verdict] == 0:
         states = counted(result.audited_states, "state") if stats else "the states"
         put(out, f"audit: CPython agrees on a sample of {states}", 0, style="dim")
-
-
-def _objection(result: Result) -> str:
-    """Why a completed search without a violation is not green, and what to do."""
-    if result.hidden:
-        return result.hidden
-    if result.unjudged is not None:
-        return (
-            f"{result.unjudged.violates} fails in the run above, but a fair action would leave the scope there. "
-            "Raise the scope, or let a guard bound that action."
-        )
-    if result.not_checked:
-        return f"{result.objection}; liveness needs a search without --max-depth, --constraint and --from"
-    return result.objection + ("" if result.checked else "; mark one with @invariant")
 
 
 def print_warnings(out: Console, result: Figures) -> None:
@@ -314,23 +306,13 @@ def _where(result: Result) -> str:
         return f"{result.property}: after {counted(result.trace.loop, 'step')}, {for_ever(result.trace.loop, len(result.trace.steps))}"
     if result.trace is not None:
         return f"{result.property} after {counted(len(result.trace.steps), 'step')}{_shortest(result)}"
-    if result.objection:
-        return _objection(result)
-    if result.verdict == "inconclusive":
-        return f"stopped: {result.stopped}; " + ("no violation so far" if result.distinct_states else "nothing was checked yet")
     own = [name for name in result.properties if name not in (TYPE_INVARIANT, DEADLOCK, *result.temporal)]
     states = "state within the bounds above" if result.bounds else "reachable state of this scope"
     groups = ((own, states), (result.temporal, "fair run"))
     checked = ", and ".join(f"{counted(len(names), 'property', 'properties')}, in every {where}" for names, where in groups if names)
     if not checked:
         checked = f"no deadlock in any {states}" if result.properties == (DEADLOCK,) else "no error was found, but the spec has no property to check"
-    missed = "; ".join(map(_gap, gaps(result)))
-    return checked + (f"; but {missed}" if missed else "")
-
-
-def _gap(gap: Gap) -> str:
-    """Something that the search never reached, with the options of the scope to raise."""
-    return f"{gap.what}: {', '.join(gap.names)}" + (f" (raise {' or '.join(gap.options)})" if gap.options else "")
+    return checked
 
 
 def _shortest(result: Result) -> str:
@@ -373,12 +355,11 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
         out.print()
         print_images(out, result.abstract, result.trace, result.images)
         out.print()
-    where = {
-        "holds": f"every step is a step of {result.abstract} or a stutter, in every reachable state of this scope{depth}",
-        "violated": f"step {len(result.trace.steps) if result.trace else 0} is not a step of {result.abstract}",
-        "inconclusive": _objection(result) if result.objection else f"stopped: {result.stopped}",
-    }
-    out.print(verdict_line(result.verdict, where[result.verdict]))
+    if result.trace is not None:
+        print_judgement(out, result, f"step {len(result.trace.steps)} is not a step of {result.abstract}")
+        return
+    found = f"every step is a step of {result.abstract} or a stutter, in every reachable state of this scope{depth}"
+    print_judgement(out, result, found, "; but ")
 
 
 def print_simulation(out: Console, result: Simulation, *, full: bool = False, stats: bool = False) -> None:
@@ -397,14 +378,7 @@ def _after_walks(result: Simulation) -> str:
     """The meaning of the verdict on random walks."""
     if result.trace is not None:
         return f"{result.property} in walk {result.walks}; a shorter run may exist"
-    if result.stopped:
-        return f"stopped: {result.stopped}"
-    missed = {"not checked": result.not_checked, "never taken": result.never_taken, "never reached": result.never_reached}
-    named = "".join(f"; {what}: {', '.join(names)}" for what, names in missed.items() if names)
-    if result.objection:
-        return f"{result.objection}; mark one with @invariant{named}"
-    advice = " (raise --walks, --steps or the scope)" if result.never_taken or result.never_reached else ""
-    return f"in these walks; other runs were not checked{named}{advice}"
+    return "in these walks"
 
 
 def print_next(out: Console, text: str) -> None:

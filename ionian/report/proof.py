@@ -5,22 +5,22 @@ from __future__ import annotations
 from rich.console import Console
 from rich.text import Text
 
-from ionian.report.bounded import not_checked, print_counterexample_to_induction
+from ionian.report.bounded import print_counterexample_to_induction
+from ionian.report.caveats import meaning, routine_lines
 from ionian.report.check import print_verdict, put
 from ionian.report.cross_check import MISSED, print_cross_check, print_refutation, refuted
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.trace import scope_option
 from model_check.behaviour.wording import counted, duration, number
-from model_check.bounded.bmc import temporal_names
+from model_check.explore.cross_check import Refutation
 from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
 from model_check.prove.finite_models import SmallStep
 from model_check.prove.houdini import Suggestion
 from model_check.prove.ledger import solver_version
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
-from model_check.prove.proof import Proof, assumptions, scope_of
+from model_check.prove.proof import Proof, scope_of
 from model_check.prove.prover import Discharge
-from model_check.prove.redefined import redefinitions
 from spec.language import Protocol, ir
 
 _MARKS = {"unsat": ("·", "green"), "sat": ("x", "bold red"), "unknown": ("?", "bold yellow"), "not tried": ("-", "dim")}
@@ -30,9 +30,6 @@ _SLOWEST, _LISTED = 3, 8
 def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
     """Print the report of a proof. `stats` adds the table of obligations and the solver's figures."""
     out.print(Text(proof.protocol.ir.name, style="bold"))
-    rules = dict(proof.protocol.ir.rules)
-    for name in sorted(proof.without):
-        put(out, f"without the rule: {rules[name]}", 0, style="yellow")
     if stats and proof.outcomes:
         _print_stats(out, proof)
     done = f"{number(len(proof.outcomes) - len(proof.open))} of {number(len(proof.outcomes))} obligations proved"
@@ -40,21 +37,22 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
     if proof.verdict == "proved":
         print_cross_check(out, proof.cross_check, stats)
         _print_extent(out, proof)
+    caveats = proof.caveats
+    for line in routine_lines(caveats):
+        put(out, line, 0)
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
         print_refutation(out, proof.cross_check.refutation)
     command = "" if proof.verdict == "violated" else _print_open(out, proof)
     if proof.verdict == "partly_proved":
-        if any(f.obligation.action not in (INITIATION, IMPLICATION) for f in proof.outcomes):
-            put(out, "assumed: all lemmas hold before the step", 0)
         command = "to check all actions, and the lemmas that this needs: leave out --action"
     out.print()
-    print_verdict(out, proof.verdict, _meaning(proof))
+    print_verdict(out, proof.verdict, meaning(_meaning(proof), caveats))
     if command:
         out.print(Text(f"next, {command}", style="dim"), soft_wrap=True)
 
 
 def _print_extent(out: Console, proof: Proof) -> None:
-    """Print what is proved, what that assumes, and what it does not cover."""
+    """Print what is proved."""
     protocol, selected = proof.protocol, proof.selection.lemmas
     if selected:
         needed = len({f.obligation.lemma for f in proof.outcomes}.difference(selected, [DEFINED]))
@@ -63,16 +61,10 @@ def _print_extent(out: Console, proof: Proof) -> None:
         own = [p.name for p in protocol.ir.properties if p.kind in ("invariant", "action_property") and not p.topic]
         refined = [f"refinement of {mapping.target.__name__}" for mapping in protocol.ir.refinements]
         put(out, f"properties: {', '.join([*own, *refined])}", 0)
-    if changed := redefinitions(protocol):
-        names = ", ".join(changed.names)
-        put(out, f"not a proof of {changed.spec.__name__}: this class changes {names}", 0, style="yellow")
     if protocol.ir.switches:
         put(out, f"with and without: {', '.join(name for name, _ in protocol.ir.switches)}", 0)
     if facts := arithmetic_of(protocol):
         put(out, f"by arithmetic: {', '.join(facts)}", 0)
-    if assumed := assumptions(protocol):
-        put(out, f"assumed: {'; '.join(assumed)}", 0)
-    put(out, f"not covered: {', '.join(filter(None, [protocol.leaves_out, 'liveness', 'implementations']))}", 0)
 
 
 def _print_open(out: Console, proof: Proof) -> str:
@@ -146,12 +138,7 @@ def _print_small_step(out: Console, protocol: type[Protocol], without: frozenset
 
 def _meaning(proof: Proof) -> str:
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
-        return refuted(proof.cross_check.refutation, "no lemma can complete the proof" if proof.open else MISSED)
-    temporal = () if proof.selection.lemmas else temporal_names(proof.protocol.ir)
-    if proof.cross_check is not None and not proof.cross_check.states:
-        return f"{proof.objection} in small scopes; weaken the guards of `init`, or give the spec a `default_scope` that has one"
-    if proof.objection:
-        return proof.objection + not_checked(temporal)
+        return refuted(proof.cross_check.refutation, _why_refuted(proof, proof.cross_check.refutation))
     if proof.stopped and not proof.open:
         return f"{proof.stopped} before CPython had searched small scopes"
     if proof.stopped:
@@ -161,7 +148,15 @@ def _meaning(proof: Proof) -> str:
         return _what_stays_open(proof) + (" (a bug only if state 0 is reachable)" if shown else "")
     if proof.selection.actions:
         return _part(proof)
-    return f"{'without this rule, ' if proof.without else ''}for {scope_of(proof.protocol)}{not_checked(temporal)}"
+    return f"{'without this rule, ' if proof.without else ''}for {scope_of(proof.protocol)}"
+
+
+def _why_refuted(proof: Proof, found: Refutation) -> str:
+    if proof.open:
+        return "no lemma can complete the proof"
+    if isinstance(found.trace.origin.protocol, proof.protocol):
+        return MISSED
+    return "the run needs a switch that the proof leaves off"
 
 
 def _what_stays_open(proof: Proof) -> str:
@@ -224,7 +219,7 @@ def print_suggestion(out: Console, found: Suggestion) -> None:
         print_verdict(out, found.verdict, refuted(found.cross_check.refutation))
         return
     if found.objection:
-        print_verdict(out, found.verdict, found.objection + not_checked(found.not_checked))
+        print_verdict(out, found.verdict, meaning("", found.caveats))
         return
     extent = f"all {number(found.states)} states" if found.all_states else f"{number(found.states)} states"
     tried = (
@@ -239,5 +234,5 @@ def print_suggestion(out: Console, found: Suggestion) -> None:
     for line in (tried, result, *(f"    {text}" for text in found.suggested.values())):
         out.print(Text(line), soft_wrap=True)
     print_cross_check(out, found.cross_check)
-    if found.not_checked:
-        put(out, not_checked(found.not_checked).removeprefix("; "), 0)
+    for line in (*routine_lines(found.caveats), *(str(c) for c in found.caveats if not c.routine)):
+        put(out, line, 0)

@@ -12,6 +12,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from ionian.report.check import console
+from model_check.behaviour.caveats import Caveat
+from model_check.behaviour.verdict import Judged
 from spec.language import IonianError, Protocol
 
 if TYPE_CHECKING:
@@ -23,7 +25,7 @@ _GREATEST_SEED = 2**31 - 1
 
 
 @dataclass(frozen=True, repr=False)
-class ProofResult:
+class ProofResult(Judged):
     """The result of `prove`. It is true only if the verdict is `proved`; `str` gives the report.
 
     Attributes:
@@ -40,6 +42,11 @@ class ProofResult:
         return self.proof.verdict
 
     @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the proof has assumed, replaced, switched off or skipped."""
+        return self.proof.caveats
+
+    @property
     def open(self) -> list[Obligation]:
         """The obligations that are not proved. Each has the name of its `action` and its `lemma`."""
         return [outcome.obligation for outcome in self.proof.open]
@@ -47,10 +54,6 @@ class ProofResult:
     def to_json(self) -> dict[str, Any]:
         """The data that `ionian prove --json` writes."""
         return self.proof.to_json()
-
-    def __bool__(self) -> bool:
-        """Whether it is proved. Otherwise `assert prove(...)` could never fail."""
-        return self.verdict == "proved"
 
     def __str__(self) -> str:
         """The report."""

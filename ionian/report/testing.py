@@ -9,7 +9,6 @@ from typing import Any
 from ionian.report.check import console, print_result
 from model_check.behaviour.scope_limits import searchable
 from model_check.explore.check import Result, check
-from model_check.explore.gaps import gaps
 from spec.language import Protocol, Scope
 
 
@@ -24,10 +23,11 @@ def assert_holds(spec: Protocol | type[Protocol], scope: Scope | None = None, *,
     protocol = searchable(spec, scope)
     result = check(protocol, **options)
     result.asked_scope = None if isinstance(spec, type) else scope
-    missed = [name for gap in gaps(result) for name in gap.names if name not in (*unreached, *result.not_checked)]
-    if result.verdict != "holds" or missed:
+    failing = (caveat for caveat in result.caveats if caveat.effect == "fails_assertion")
+    missed = [name for caveat in failing for name in caveat.names if name not in unreached]
+    if not result or missed:
         what = "the scope hides runs that matter to" if result.needs_history in missed else "never reached"
-        found = result.verdict if result.verdict != "holds" else f"{what} {', '.join(missed)}. Raise the scope, or allow it: unreached={missed}"
+        found = result.verdict if not result else f"{what} {', '.join(missed)}. Raise the scope, or allow it: unreached={missed}"
         text = io.StringIO()
         print_result(console(text), result)
         raise AssertionError(f"{protocol!r}: {found}\n\n{text.getvalue()}")

@@ -1,4 +1,4 @@
-"""The report of `check --thorough`, and what a plain check says from the ladder."""
+"""The report of `check --thorough`."""
 
 from __future__ import annotations
 
@@ -8,11 +8,9 @@ from collections.abc import Iterable
 from rich.console import Console
 from rich.text import Text
 
-from ionian.report.check import print_result, print_verdict, put, reductions
+from ionian.report.check import print_judgement, print_result, put, reductions
 from model_check.behaviour.trace import scope_option
 from model_check.behaviour.wording import counted, duration, number
-from model_check.explore.check import Result
-from model_check.explore.ladder import Ladder
 from model_check.explore.thorough import Climb
 from spec.language import Rung
 
@@ -43,11 +41,11 @@ def print_climb(out: Console, climb: Climb, *, full: bool = False, stats: bool =
         if stats or result.verdict != "holds":
             out.print()
             if stats and rung.shows:
-                put(out, f"for the rules: {_written(climb.ladder, rung.shows)}", 0)
+                put(out, f"for the rules: {climb.ladder.written(rung.shows)}", 0)
             print_result(out, result, full=full, stats=stats)
     if climb.trace is not None:
         return
-    green = [result for result in climb.results if result.verdict == "holds"]
+    green = climb.green
     used = dict.fromkeys(name for result in green for name in reductions(result))
     if used:
         put(out, ", ".join(used), 0, style="dim")
@@ -56,56 +54,12 @@ def print_climb(out: Console, climb: Climb, *, full: bool = False, stats: bool =
     for warning in dict.fromkeys(text for result in green for text in result.warnings):
         put(out, f"warning: {warning}", 0, style="yellow")
     out.print()
-    print_verdict(out, climb.verdict, _meaning(climb, green))
+    print_judgement(out, climb, _meaning(climb), "; but ")
 
 
-def _meaning(climb: Climb, green: list[Result]) -> str:
+def _meaning(climb: Climb) -> str:
     ladder = climb.ladder
-    scopes = counted(len(ladder.rungs), "scope")
-    if climb.verdict != "holds":
-        stopped = f"stopped: {climb.stopped}; " if climb.stopped else ""
-        return f"{stopped}no violation in {len(green)} of {scopes}; the rest is not decided"
-    parts = [f"in every reachable state of {scopes}"]
-    if wrong := [rule for rule in climb.origin.without if ladder.showing([rule])]:
-        parts.append(f"but the ladder expects a violation without: {_written(ladder, wrong)}")
-    if ladder.on_no_rung:
-        parts.append(f"but no rung tests: {_written(ladder, ladder.on_no_rung)}")
-    elif ladder.spec.ir.rules and not wrong:
-        parts.append("the spec's ladder has one for each named rule")
-    reached: dict[str, bool] = {}
-    for result in green:
-        for name, count in result.coverage.items():
-            reached[name] = reached.get(name, False) or count.enabled > 0
-        for name, depth in result.witnesses.items():
-            reached[name] = reached.get(name, False) or depth is not None
-    if never := [name for name in reached if not reached[name]]:
-        parts.append(f"never reached: {', '.join(never)}")
-    return "; ".join(parts)
-
-
-def untested_rules(ladder: Ladder, result: Result) -> str:
-    """A line with the rules that the scope of a search cannot test. Empty if there are none."""
-    if not result.untested_rules:
-        return ""
-    # A ladder says nothing certain about the scopes between its rungs.
-    earlier = ladder.rungs[: ladder.rungs.index(ladder.showing(result.untested_rules))]
-    is_rung = any(rung.scope == result.origin.scope for rung in earlier)
-    rules = "rule" if len(result.untested_rules) == 1 else "rules"
-    names = _written(ladder, result.untested_rules)
-    return f"this scope {'cannot' if is_rung else 'may not'} test the {rules} {names}"
-
-
-def how_to_see_deadlocks(ladder: Ladder, result: Result) -> str:
-    """The options of a search without `--eager` that is known to end, in brackets, or nothing."""
-    own = result.origin.scope.sizes
-    scope = ladder.unreduced_scope(result.origin.scope)
-    if scope is None or result.origin.without:
-        return ""
-    sizes = dict.fromkeys(own, 0) | dict(scope.sizes)
-    changed = [f"{scope_option(name)} {size}" for name, size in sizes.items() if own.get(name) != size]
-    return f" (add {' '.join(['--no-eager', *changed])})"
-
-
-def _written(ladder: Ladder, rules: Iterable[str]) -> str:
-    names = dict(ladder.spec.ir.rules)
-    return ", ".join(f'"{names[rule]}"' for rule in rules)
+    found = f"in every reachable state of {counted(len(ladder.rungs), 'scope')}"
+    if ladder.spec.ir.rules and not ladder.on_no_rung and not climb.origin.without:
+        return f"{found}; the spec's ladder has one for each named rule"
+    return found

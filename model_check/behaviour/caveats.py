@@ -13,6 +13,8 @@ from typing import Literal, TypeAlias
 Kind: TypeAlias = Literal["assumed", "replaced", "switched_off", "skipped", "never_reached"]
 Effect: TypeAlias = Literal["note", "fails_assertion", "not_green"]
 
+NOT_COVERED = "not covered"
+
 
 @dataclass(frozen=True)
 class Caveat:

@@ -78,16 +78,26 @@ def explain(protocol: Protocol, name: str, state: State, after: State | None = N
     if name == TYPE_INVARIANT and (ill_typed(protocol, state) or not hasattr(protocol, name)):
         return _explain_types(protocol, state)
     activate(protocol.context)
-    prop = next(p for p in protocol.ir.properties if p.name == name)
     frames = [protocol.frame(state), *([] if after is None else [protocol.frame(after)])]
     start = body_of(type(protocol), name, [*frames, *arguments])
     if start and isinstance(start.node, ast.Tuple):
         start = _at(start, start.node.elts[1])  # what a `@leads_to` promises
     focus = narrow(start, False) if start else None
-    place = shown_place(prop.place.file, prop.place.line)
+    whole = name_only(protocol, name, arguments=arguments)
     if focus is None:
-        return Explanation(name, prop.doc, place, name, place, (), tuple((b.name, show(a)) for b, a in zip(prop.parameters, arguments, strict=True)))
-    return Explanation(name, prop.doc, place, focus.failure, shown_place(focus.file, focus.node.lineno), focus.given, _values(focus))
+        return whole
+    place = shown_place(focus.file, focus.node.lineno)
+    return replace(whole, conjunct=focus.failure, conjunct_place=place, given=focus.given, values=_values(focus))
+
+
+def name_only(protocol: Protocol, name: str, *states: State, arguments: tuple[Any, ...] = ()) -> Explanation:
+    """Like `explain`, but it evaluates nothing: the whole property stands for the part that fails."""
+    prop = next((p for p in protocol.ir.properties if p.name == name), None)
+    if prop is None:
+        return _explain_types(protocol, states[0])
+    place = shown_place(prop.place.file, prop.place.line)
+    values = tuple((b.name, show(a)) for b, a in zip(prop.parameters, arguments, strict=True))
+    return Explanation(name, prop.doc, place, name, place, (), values)
 
 
 def _explain_types(protocol: Protocol, state: State) -> Explanation:

@@ -13,6 +13,8 @@ from model_check.behaviour.caveats import Caveat, naming, obstacle
 from model_check.behaviour.wording import counted
 from spec.language import Scope
 
+NO_PROPERTY = "no property was checked"
+
 
 @dataclass(frozen=True, kw_only=True)
 class Grounds:
@@ -44,7 +46,8 @@ def caveats_of(grounds: Grounds) -> tuple[Caveat, ...]:
     # An engine knows the cause and the fix, so its own obstacle comes before the general ones.
     obstacles = [caveat for caveat in grounds.caveats if caveat.effect == "not_green"]
     notes = [caveat for caveat in grounds.caveats if caveat.effect != "not_green"]
-    lacking = [replace(caveat, effect="not_green") for caveat in _lacking(grounds)]
+    said = {caveat.what for caveat in obstacles}
+    lacking = [replace(c, effect="not_green") for c in _lacking(grounds) if c.what not in said]
     return (*obstacles, *lacking, *notes)
 
 
@@ -54,6 +57,14 @@ def objection(grounds: Grounds) -> str:
     return "" if found is None else found.statement
 
 
+def no_step(constraints: tuple[str, ...] = (), fix: str = "") -> Caveat:
+    """The obstacle for an engine that has seen only first states. They say nothing about a protocol."""
+    if constraints and not fix:
+        fix = f"check that the first state satisfies {' and '.join(constraints)}, and the guards"
+    fix = fix or "check the guards of the actions in the first state"
+    return Caveat("never_reached", "no step was taken", (), fix, "not_green")
+
+
 def _lacking(grounds: Grounds) -> Iterator[Caveat]:
     if not grounds.has_initial_state:
         yield Caveat("never_reached", "no initial state was found")
@@ -61,7 +72,7 @@ def _lacking(grounds: Grounds) -> Iterator[Caveat]:
         yield Caveat("replaced", f"{grounds.searched} was checked, not {grounds.asked}")
     yield from naming("skipped", "not checked", grounds.skipped)
     if not grounds.checked:
-        yield Caveat("skipped", "no property was checked")
+        yield Caveat("skipped", NO_PROPERTY)
     if not grounds.judged:
         yield Caveat("never_reached", f"no {grounds.unit} was checked")
     yield from naming("assumed", "assumed without proof", grounds.assumed)

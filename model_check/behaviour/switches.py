@@ -13,14 +13,11 @@ from spec.language.protocol import with_variables_of
 from spec.language.switches import switches_until
 
 
-def switched_off(protocol: Protocol) -> tuple[Caveat, ...]:
-    """The switches that are off, and the properties that the switches leave out."""
+def switches_off(protocol: Protocol) -> tuple[Caveat, ...]:
+    """The caveat that names the switches that are off, if there are any."""
     off = [name for name, _ in protocol.ir.switches if name not in protocol.scope.sizes]
     fix = f"add {_options(dict.fromkeys(off, 1))}"
-    return (
-        *naming("switched_off", "switched off", off, fix, routine=True),
-        *left_out_properties(type(protocol).ir, protocol.ir),
-    )
+    return naming("switched_off", "switched off", off, fix, routine=True)
 
 
 def left_out_properties(whole: ir.ProtocolIR, part: ir.ProtocolIR) -> tuple[Caveat, ...]:
@@ -39,12 +36,6 @@ def refuse_switched_off(protocol: Protocol, name: str) -> None:
     needed = switches_until(whole, protocol.scope, lambda found: name in _names(found))
     fix = f"add {_options(needed)}" if needed else "leave it out"
     raise ScopeError(f"`{name}` belongs to a part of {whole.name} that is switched off; {fix}")
-
-
-def absent_actions(protocol: Protocol) -> set[str]:
-    """The actions that a spec or its bases define, and that are switched off or dropped."""
-    defined = {action.name for action in reading_of(type(protocol)).whole.actions}
-    return defined.union(protocol.dropped_actions) - _names(protocol.ir)
 
 
 def switched_off_values(protocol: Protocol, initial: State | None) -> dict[str, object]:

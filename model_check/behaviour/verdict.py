@@ -2,24 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import TYPE_CHECKING, Any, Literal, TypeAlias
 
 from model_check.behaviour import itf
-from model_check.behaviour.caveats import Caveat
+from model_check.behaviour.caveats import Caveat, obstacle
 from model_check.behaviour.deadlock import explain_deadlock, is_deadlock
 from model_check.behaviour.endless import instances
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, guarded, well_typed
 from model_check.behaviour.explain import Explanation, explain
-from model_check.behaviour.gate import Grounds, caveats_of, objection
-from model_check.behaviour.switches import refuse_switched_off
+from model_check.behaviour.gate import Grounds, caveats_of
+from model_check.behaviour.spec_caveats import spec_caveats
+from model_check.behaviour.switches import refuse_switched_off, switches_off
 from model_check.behaviour.trace import Origin, Trace, short
 from spec.former_names import present_name
 from spec.language import Protocol, SpecError, State, Step, ir
 from spec.language.errors import InternalError, did_you_mean
 
 Verdict: TypeAlias = Literal["holds", "no violation found", "violated", "inconclusive"]
+Explainer: TypeAlias = Callable[..., Explanation]
+"""A function like `explain`."""
 
 EXIT_STATUS = {
     **dict.fromkeys(("holds", "no violation found", "proved", "conforms", "valid", "linearizable"), 0),
@@ -100,17 +103,32 @@ class EngineResult(Judged):
 
     @property
     def caveats(self) -> tuple[Caveat, ...]:
-        """All that the verdict does not cover."""
+        """All that the verdict does not cover. A counterexample or an early end leaves few to name."""
+        if self.trace is not None:
+            return self.context()
+        if self.stopped:
+            return (Caveat("skipped", f"stopped: {self.stopped}", (), self.so_far(), "not_green"), *self.context())
         grounds = self.grounds()
-        return () if grounds is None else caveats_of(grounds)
+        return self.context() if grounds is None else (*caveats_of(grounds), *self.of_spec())
+
+    def context(self) -> tuple[Caveat, ...]:
+        """The caveats that matter for every verdict."""
+        return () if self.origin.protocol is None else switches_off(self.origin.protocol)
+
+    def of_spec(self) -> tuple[Caveat, ...]:
+        """The caveats that lie in the spec itself."""
+        return () if self.origin.protocol is None else spec_caveats(self.origin.protocol)
+
+    def so_far(self) -> str:
+        """What an engine that was stopped has shown."""
+        return ""
 
     @property
     def objection(self) -> str:
         """Why a completed search without a violation is not green. Empty if the gate has no objection."""
-        if self.trace is not None or self.stopped:
-            return ""
-        grounds = self.grounds()
-        return "" if grounds is None else objection(grounds)
+        grounds = None if self.trace is not None or self.stopped else self.grounds()
+        found = None if grounds is None else obstacle(caveats_of(grounds))
+        return "" if found is None else found.statement
 
     def select(self, *names: str, **more: object) -> dict[str, Any]:
         """The origin, the named attributes, the caveats, then `more`, as JSON values."""
@@ -181,16 +199,16 @@ def words_of_start(start: Trace | None, source: str = "a given trace") -> str:
     return "" if start is None else f"the state after step {len(start.steps)} of {source}"
 
 
-def confirm(protocol: Protocol, name: str, trace: Trace) -> tuple[Trace, Explanation]:
+def confirm(protocol: Protocol, name: str, trace: Trace, explain: Explainer = explain) -> tuple[Trace, Explanation]:
     """The trace, marked with the property that its end violates, and the explanation. Raises EngineError if it is not violated."""
-    explanation = violation(protocol, name, trace)
+    explanation = violation(protocol, name, trace, explain)
     if explanation is None:
         where = f"after {len(trace.steps)} steps" if trace.loop is None else "by an endless behaviour"
         raise EngineError(f"internal error: the engine reports `{name}` violated {where}, CPython finds it true; please report it")
     return replace(trace, violates=name), explanation
 
 
-def violation(protocol: Protocol, name: str, trace: Trace) -> Explanation | None:
+def violation(protocol: Protocol, name: str, trace: Trace, explain: Explainer = explain) -> Explanation | None:
     """Why the last state, the last step or the loop of a trace violates a property. None if it does not, or if the property is unknown."""
     state = trace.states[-1]
     if name == DEADLOCK:

@@ -8,17 +8,20 @@ first used in order (`symmetry_breaking.py`). CPython takes each step of a model
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
+from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
 from model_check.behaviour.evaluation import guarded, successors
 from model_check.behaviour.explain import Explanation
-from model_check.behaviour.gate import Grounds
+from model_check.behaviour.gate import NO_PROPERTY, Grounds, no_step
 from model_check.behaviour.nesting import blaming_nesting
+from model_check.behaviour.spec_caveats import unasked
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import Bounds, EngineError, EngineResult, confirm, resolve_names, words_of_start
-from model_check.bounded.circuit import Answer, Literal, Solver
+from model_check.behaviour.wording import counted
+from model_check.bounded.circuit import TRUE, Answer, Literal, Solver
 from model_check.bounded.steps import Encoder
 from model_check.bounded.symmetry_breaking import Precedence
 from model_check.bounded.unrolling import Unrolling, evaluate
@@ -48,12 +51,29 @@ class BmcResult(EngineResult):
     properties: tuple[str, ...] = ()
     not_checked: tuple[str, ...] = ()
     cross_check: CrossCheck | None = None
+    has_step: bool = True
+    """Whether a first state has a step within the bounds."""
 
     def grounds(self) -> Grounds | None:
         """What Z3 and CPython checked."""
         if self.cross_check is None:
             return None
-        return Grounds(judged=self.cross_check.states, unit="state", checked=self.properties, unjudged=bool(self.cross_check.hidden))
+        caveats = (*self.cross_check.obstacles(), *self._caveats())
+        return Grounds(judged=self.cross_check.states, unit="state", checked=self.properties, caveats=caveats)
+
+    def _caveats(self) -> Iterator[Caveat]:
+        if self.max_depth and not self.has_step:
+            yield no_step(self.bounds.constraints)
+        yield Caveat("skipped", "longer behaviours were not checked")
+        yield from beyond_solvers(self.properties, self.not_checked)
+        if self.origin.protocol is not None:
+            yield from unasked(self.origin.protocol.ir, (*self.properties, *self.not_checked))
+        bounds = {"runs beyond the constraints": self.bounds.constraints, "runs from other states": self.bounds.start}
+        yield from naming("skipped", NOT_COVERED, (name for name in bounds if bounds[name]), routine=True)
+
+    def so_far(self) -> str:
+        """The depth that was finished."""
+        return f"no violation within {counted(self.depth, 'step')}" if self.depth >= 0 else "nothing was checked"
 
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
@@ -87,6 +107,14 @@ def bmc(
         if properties is None:
             search.found.not_checked += temporal_names(protocol.ir)
         return search.run(progress)
+
+
+def beyond_solvers(checked: Collection[str], not_checked: tuple[str, ...]) -> Iterator[Caveat]:
+    """The caveats of a solver for the properties that it cannot check."""
+    if not checked:
+        fix = "" if not_checked else "Z3 needs an @invariant or an @action_property"
+        yield Caveat("skipped", NO_PROPERTY, (), fix, "not_green")
+    yield from naming("skipped", "not checked", not_checked, "use `ionian check`")
 
 
 def temporal_names(protocol: ir.ProtocolIR) -> tuple[str, ...]:
@@ -165,6 +193,9 @@ class _Search:
             found.depth = depth
             if found.trace is not None:
                 return
+            if depth == 1:
+                # The formula now demands one step. CPython's search is too short to rule one out.
+                found.has_step = self.solver.check(TRUE).verdict != "unsat"
             if progress is not None:
                 progress(depth, time.monotonic() - self.began)
 

@@ -13,13 +13,14 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from model_check.behaviour.caveats import Caveat, naming
 from model_check.behaviour.evaluation import TYPE_INVARIANT
-from model_check.behaviour.gate import Grounds
+from model_check.behaviour.gate import Grounds, no_step
 from model_check.behaviour.nesting import blaming_nesting
 from model_check.behaviour.trace import Origin
 from model_check.behaviour.verdict import EngineResult, Verdict, resolve_names
 from model_check.behaviour.wording import counted
-from model_check.bounded.bmc import BmcResult, bmc, reason, temporal_names
+from model_check.bounded.bmc import BmcResult, beyond_solvers, bmc, reason, temporal_names
 from model_check.bounded.circuit import FALSE, Answer, Literal, Solver
 from model_check.bounded.counterexample import DEFINED, Counterexample, InductionSteps
 from model_check.bounded.slots import outgrows_slots
@@ -65,8 +66,19 @@ class InductionResult(EngineResult):
             return None
         limits = [f"{name} has at most {counted(self.slots, 'member')}" for name in self.bounded if not self.within_slots]
         checked = tuple(name for name in self.goals if name != DEFINED)
-        is_hidden = self.cross_check is not None and bool(self.cross_check.hidden)
-        return Grounds(judged=len(self.goals), unit="goal", checked=checked, assumed=(*self.untested, *limits), unjudged=is_hidden)
+        caveats = (*self._obstacles(limits), *beyond_solvers(checked, self.not_checked))
+        return Grounds(judged=len(self.goals), unit="goal", checked=checked, caveats=caveats)
+
+    def _obstacles(self, limits: list[str]) -> Iterator[Caveat]:
+        if self.cross_check is not None:
+            yield from self.cross_check.obstacles()
+            if self.cross_check.is_stuck:
+                yield no_step()
+        fix = "raise --slots, add an invariant that limits the set, or use `ionian prove`"
+        if self.untested:
+            fix = "inductive only if all properties are: leave out --property"
+        if self.goals:
+            yield from naming("assumed", "assumed without proof", (*self.untested, *limits), fix, "not_green")
 
     @property
     def verdict(self) -> Verdict:

@@ -41,8 +41,10 @@ Also in this folder:
 - `cache.py`: machine code and tables on disk (`behaviour/cache_folder.py` says where).
 - `spec_digest.py`: names a spec in saved searches and in the cache.
 - `fewer_actions.py`: searches with only some actions.
-- `gaps.py`: what a search never reached.
+- `search_caveats.py`: what a search never reached or left out.
+- `removals.py`: whether the removed rules are necessary.
+- `cost.py`: estimates the work of one state.
 - `distinct_values.py`: makes counterexamples easier to read.
-- `time_limit.py`: lets `--max-time` cover the preparation of a search.
+- `time_limit.py`: makes `--max-time` bind where a search cannot look at the clock.
 - `state_graph.py`: the states as a networkx graph.
 """

@@ -13,6 +13,7 @@ from collections import Counter, deque
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.evaluation import guarded, outcome
 from model_check.behaviour.explain import Explanation
 from model_check.behaviour.trace import Origin, Trace
@@ -21,6 +22,7 @@ from model_check.explore.audit.lost_steps import hidden_by_scope
 from model_check.explore.audit.reference import Reference
 from model_check.explore.audit.sample import Budget
 from model_check.explore.contract import Options
+from model_check.explore.cost import COSTLY, Costs
 from model_check.explore.interpreter import Checks, RefinementMapping
 from spec.language import Protocol, Scope, ScopeError, State, Step, ir
 from spec.language.errors import LeavesScope
@@ -28,6 +30,7 @@ from spec.language.errors import LeavesScope
 EFFORT = 40_000
 """The work of one cross-check. A tried step counts 1, and an evaluated property `_PROPERTY`."""
 _PROPERTY = 2
+_NODES_PER_STEP = 100
 _MAPPING = 20
 _ABSTRACT_STEP = 5
 """The work of mapping a step to an abstract protocol, and of trying one abstract step."""
@@ -60,6 +63,7 @@ class Searched:
     depth: int
     walks: int
     complete: bool
+    has_steps: bool = True
 
 
 @dataclass(frozen=True)
@@ -87,6 +91,16 @@ class CrossCheck:
     def states(self) -> int:
         """The number of checked states in all scopes. 0 if no scope has an initial state."""
         return sum(each.states for each in self.searched)
+
+    @property
+    def is_stuck(self) -> bool:
+        """Whether there are first states, and it is certain that none of them has a step."""
+        return self.states > 0 and all(each.complete and not each.has_steps for each in self.searched)
+
+    def obstacles(self) -> Iterator[Caveat]:
+        """What the search has found against a green verdict, short of a violation."""
+        if self.hidden:
+            yield Caveat("skipped", self.hidden, effect="not_green")
 
     def to_json(self) -> dict[str, object]:
         """The scopes and the violation as JSON values."""
@@ -158,6 +172,8 @@ class _Search:
         mapped = [r.name for r in protocol.ir.refinements if r.name in claim.names]
         self.mappings = [RefinementMapping(protocol, name) for name in mapped]
         self.values = {a.name: _fixed_domains(protocol, a) for a in protocol.ir.actions}
+        self.for_state = _work(protocol, self.checks.invariants)
+        self.for_step = _work(protocol, self.checks.action_properties)
         self.dice = random.Random(seed)
         self.seen: set[State] = set()
         self.images: set[State] = set()
@@ -165,7 +181,7 @@ class _Search:
         """The states with a step that leaves the scope, each with its depth."""
         self.taken = Counter[str]()
         self.spent = self.depth = 0
-        self.sampled = False
+        self.sampled = self.has_steps = False
         self.refutation: Refutation | None = None
 
     def run(self) -> Searched:
@@ -179,7 +195,7 @@ class _Search:
             self._walk(_Visit(self.dice.choice(first)))
             walks += 1
         sizes = dict(self.protocol.scope.sizes)
-        return Searched(sizes, len(self.seen), self.depth, walks, complete)
+        return Searched(sizes, len(self.seen), self.depth, walks, complete, self.has_steps)
 
     def hidden(self) -> str:
         """A violation behind a step that leaves the scope only while it calculates, in words."""
@@ -239,6 +255,7 @@ class _Search:
             for step in steps:
                 after = outcome(self.protocol, visit.state, step)
                 if isinstance(after, State):
+                    self.has_steps = True
                     yield _Visit(after, visit.depth + 1, visit, step)
                 elif isinstance(after, LeavesScope):
                     self.at_edge.setdefault(visit.state, visit.depth)
@@ -257,12 +274,12 @@ class _Search:
         is_new, violated = visit.state not in self.seen, ""
         self.spent += 1
         if visit.before is not None:
-            self.spent += _PROPERTY * len(self.checks.action_properties)
+            self.spent += self.for_step
             violated = self.checks.step(visit.before.state, visit.state)
         if is_new:
             self.seen.add(visit.state)
             self.depth = max(self.depth, visit.depth)
-            self.spent += _PROPERTY * len(self.checks.invariants)
+            self.spent += self.for_state
             violated = violated or self.checks.state(visit.state)
         if violated:
             self.refutation = Refutation(*confirm(self.protocol, violated, self._trace(visit)))
@@ -298,6 +315,12 @@ class _Search:
         origin = Origin.of(self.protocol)
         start = self.claim.start or Trace(origin, visit.state)
         return Trace(origin, start.initial, (*start.steps, *reversed(steps)))
+
+
+def _work(protocol: Protocol, properties: Sequence[ir.Property]) -> int:
+    """The work of evaluating some properties once."""
+    costs = map(Costs(protocol).of_property, properties)
+    return sum(cost // _NODES_PER_STEP if cost > 10 * COSTLY else _PROPERTY for cost in costs)
 
 
 def _fixed_domains(protocol: Protocol, action: ir.Action) -> dict[str, list[object]]:

@@ -15,10 +15,10 @@ from model_check.behaviour.deadlock import is_deadlock
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, abstraction, attempts, guarded, may_end, successors, well_typed
 from model_check.explore import memory
 from model_check.explore.audit.sample import Sample
-from model_check.explore.contract import ActionCoverage, Options, Outcome, Progress, Violation, end_after, ending_in_order
+from model_check.explore.contract import BY_STUTTER, ActionCoverage, Options, Outcome, Progress, Violation, end_after, ending_in_order
 from model_check.explore.estimate import estimate
 from model_check.explore.reduction.messages import MessageReduction, only_sends
-from spec.language import IonianError, Map, Protocol, Seq, Sort, State, Window, ir
+from spec.language import IonianError, Map, Protocol, Seq, Sort, SpecError, State, Window, ir
 from spec.language.errors import LeavesScope
 from spec.language.values import elements
 from spec.quorums import symmetric
@@ -123,6 +123,16 @@ class Checks:
             return self.mapping.refinement.name
         return found
 
+    def stutter(self, state: State) -> str:
+        """The first action property that forbids a stutter in a state, or has no value for it."""
+        for prop in self.action_properties:
+            try:
+                if not self.holds(prop, state, state):
+                    return BY_STUTTER + prop.name
+            except SpecError:
+                return BY_STUTTER + prop.name
+        return ""
+
     def witness(self, reached: dict[str, int | None], depth: int, state: State, after: State | None = None) -> None:
         """Note the depth of the witnesses that a state (or the step to `after`) shows for the first time, or sooner than before."""
         for witness in self.witnesses:
@@ -214,6 +224,8 @@ class _Search:
         if outcome.distinct_states % _LOOK_EVERY == 1:
             self.limit_memory()
         self.violated(self.checks.state(node.state), node)
+        if self.reduction.receipts:
+            self.violated(self.checks.stutter(node.state), node)
         self.checks.witness(outcome.witnesses, node.depth, node.state)
 
     def violated(self, name: str, node: _Node, *step: int) -> None:

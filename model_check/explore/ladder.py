@@ -6,7 +6,7 @@ each scope that includes the rung that shows it. Constants have no such order: t
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 
 from spec.language import IonianError, Protocol, Rung, Scope, ScopeError
@@ -63,6 +63,11 @@ class Ladder:
     def on_no_rung(self) -> tuple[str, ...]:
         """The rules that no rung shows."""
         return tuple(rule for rule, _ in self.spec.ir.rules if self.showing([rule]) is None)
+
+    def written(self, rules: Iterable[str]) -> str:
+        """Some rules as the spec writes them, in quotes."""
+        names = dict(self.spec.ir.rules)
+        return ", ".join(f'"{names[rule]}"' for rule in rules)
 
     def scope_for(self, removed: Collection[str], default: Scope) -> Scope:
         """A scope that shows one of some removed rules: the default, unless it tests none."""

@@ -77,6 +77,8 @@ class Walked(Figures):
     """The actions that could change some state of a walk."""
     audited_states: int = 0
     """The number of states in which CPython has repeated the work of compiled code."""
+    is_unaudited: bool = False
+    """Whether the audit was left out, because one state would take CPython too long."""
 
 
 class _Move(NamedTuple):

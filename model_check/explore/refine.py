@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
+from model_check.behaviour.caveats import Caveat, naming
+from model_check.behaviour.evaluation import abstraction
 from model_check.behaviour.scope_limits import searchable
+from model_check.behaviour.switches import switches_off
 from model_check.behaviour.trace import Trace
 from model_check.behaviour.verdict import EngineError
 from model_check.explore.check import Result, search
 from model_check.explore.contract import Options, Progress, Save
 from model_check.explore.interpreter import RefinementMapping
+from model_check.explore.search_caveats import extent
 from model_check.explore.spec_digest import spec_digest
+from model_check.explore.time_limit import in_time, one_clock
 from spec.language import IonianError, Protocol, State, ir
 
 
@@ -32,6 +37,22 @@ class RefinementResult(Result):
     def transitions(self) -> int:
         """The number of steps checked."""
         return self.generated_states
+
+    def notes(self) -> Iterator[Caveat]:
+        """A refinement says nothing about properties, so it names none."""
+        idle = (name for name, count in self.coverage.items() if not count.enabled)
+        yield from naming("never_reached", "never taken", idle)
+        yield from extent(self)
+        yield from self._abstract_switches()
+
+    def context(self) -> tuple[Caveat, ...]:
+        """Also the switches that are off in the abstract protocol."""
+        return (*super().context(), *self._abstract_switches())
+
+    def _abstract_switches(self) -> Iterator[Caveat]:
+        if self.origin.protocol is not None:
+            for caveat in switches_off(abstraction(self.origin.protocol, self.mapping)[0]):
+                yield replace(caveat, what=f"switched off in {self.abstract}", fix="")
 
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
@@ -99,6 +120,12 @@ def refine(
         refinement=mapping.name,
         progress=progress,
     )
+    with one_clock():
+        return _refine_by_all(protocol, mapping, options, on)
+
+
+def _refine_by_all(protocol: Protocol, mapping: ir.Refinement, options: Options, on: str | None) -> RefinementResult:
+    """Check a mapping, then all others to the same protocol."""
     result = _refine_by(protocol, mapping, options, on)
     for other in protocol.ir.refinements:
         if other.target is mapping.target and other.name != mapping.name and result.verdict == "holds":
@@ -112,10 +139,17 @@ def refine(
 def _refine_by(protocol: Protocol, mapping: ir.Refinement, options: Options, on: str | None) -> RefinementResult:
     """Check one of the mappings to an abstract protocol."""
     result = RefinementResult(**vars(search(protocol, options, on)), abstract=mapping.target.__name__, mapping=mapping.name)
-    judge = RefinementMapping(protocol, mapping.name)
+    if in_time(options.max_time, lambda: _confirmed(protocol, result)) is None:
+        result.trace, result.stopped = None, f"time limit of {options.max_time:g} s"
+    return result
+
+
+def _confirmed(protocol: Protocol, result: RefinementResult) -> RefinementResult:
+    """The result, after CPython has checked the initial states and confirmed a violation."""
+    judge = RefinementMapping(protocol, result.mapping)
     trace = next((Trace(result.origin, s) for s in protocol.initial_states() if not judge.allows_initially(s)), result.trace)
     if trace is not None:
-        result.trace, result.images = replace(trace, violates=mapping.name), refused_images(protocol, mapping.name, trace)
+        result.trace, result.images = replace(trace, violates=result.mapping), refused_images(protocol, result.mapping, trace)
         if not result.images:
             raise EngineError(f"internal error: the engine refuses step {len(trace.steps)}, CPython finds it allowed; please report it")
     return result

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from model_check.behaviour.evaluation import DEADLOCK
+from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.gate import Grounds
 from model_check.behaviour.verdict import Bounds, EngineResult
+from model_check.explore import search_caveats
 from model_check.explore.contract import Outcome
 from spec.language import Scope
 
@@ -42,20 +44,41 @@ class Result(EngineResult, Outcome):
     """The order of every search."""
     untested_rules: tuple[str, ...] = ()
     """The rules whose removal shows only in other scopes, according to the spec's ladder."""
+    unfair: tuple[str, ...] = ()
+    """The actions whose fairness was ignored."""
+    is_unaudited: bool = False
+    """Whether the audit was left out, because one state would take CPython too long."""
 
     def grounds(self) -> Grounds:
         """What the search did, for the gate."""
-        only_deadlock = set(self.checked) <= {DEADLOCK}
         return Grounds(
             judged=self.distinct_states,
             unit="state",
             has_initial_state=self.distinct_states > 0,
             checked=self.checked,
-            skipped=self.not_checked if only_deadlock else (),
-            unjudged=self.endless_ends + bool(self.hidden),
+            unjudged=self.endless_ends if self.unjudged is None else 0,
             asked=self.asked_scope or self.origin.scope,
             searched=self.origin.scope,
+            caveats=(*search_caveats.obstacles(self), *self.notes()),
         )
+
+    def notes(self) -> Iterator[Caveat]:
+        """The caveats of the search that leave its verdict green."""
+        yield from search_caveats.unreached(self)
+        yield from search_caveats.never_taken(self)
+        yield from search_caveats.extent(self)
+        if self.origin.protocol is not None:
+            yield from search_caveats.unchecked(self, self.origin.protocol)
+
+    def context(self) -> tuple[Caveat, ...]:
+        """For an endless counterexample, also what its fairness lacks."""
+        if self.trace is None or self.trace.loop is None or self.origin.protocol is None:
+            return super().context()
+        return (*search_caveats.fairness_hints(self.origin.protocol), *super().context())
+
+    def so_far(self) -> str:
+        """What a search that was stopped has shown."""
+        return "no violation so far" if self.distinct_states else "nothing was checked yet"
 
     @property
     def audited_states(self) -> int:

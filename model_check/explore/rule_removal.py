@@ -14,14 +14,16 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from model_check.behaviour.trace import Origin
-from model_check.behaviour.verdict import as_json, confirm, properties_of
+from model_check.behaviour.evaluation import outcome
+from model_check.behaviour.trace import Origin, Trace
+from model_check.behaviour.verdict import as_json, confirm, properties_of, violation
 from model_check.explore.check import Result, check
 from model_check.explore.contract import Progress
 from model_check.explore.distinct_values import with_distinct_values
 from model_check.explore.fewer_actions import with_actions, without_needless_steps
 from model_check.explore.ladder import Ladder
-from spec.language import IonianError, Protocol, Rung, Scope, ir
+from model_check.explore.reduction.messages import is_eager_by_default
+from spec.language import IonianError, Protocol, Rung, Scope, State, ir
 from spec.language.context import QuorumSystem
 from spec.language.switches import switches_for
 from spec.language.values import rule_id
@@ -52,6 +54,8 @@ class RemovalResult:
     rule: str
     experiment: Experiment
     result: Result
+    with_the_rule: Result | None = None
+    """The counterexample's steps with the rule in force, if they still violate the property."""
 
     @property
     def length(self) -> int:
@@ -65,7 +69,7 @@ class RemovalResult:
 
     def to_json(self) -> dict[str, Any]:
         """The row as JSON values."""
-        figures = {name: getattr(self.result, name) for name in ("verdict", "distinct_states", "trace")}
+        figures = {name: getattr(self.result, name) for name in ("verdict", "distinct_states", "trace", "caveats")}
         asked = {"rule": self.rule, "scope": dict(self.experiment.scope.sizes), "constraints": self.experiment.constraints}
         asked |= {"actions": self.experiment.actions} if self.experiment.actions else {}
         shown = self.result.trace.origin.scope.sizes if self.result.trace is not None else None
@@ -243,21 +247,26 @@ def _reads_on_disks() -> tuple[Experiment, ...]:
 EXPERIMENTS["DurableRaft"] = (*_figure_2_on_disks(), *_disks(), *_reads_on_disks())
 
 
+def is_shipped(protocol: type[Protocol]) -> bool:
+    """Whether the table has the experiments of a protocol. Such a one is right with all its rules."""
+    return protocol.__module__.startswith("spec.") and protocol.__name__ in EXPERIMENTS
+
+
 def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
     """The experiments of a shipped protocol. For other protocols: each rule, at its rung or the default scope. Raises IonianError if there are no rules."""
-    known = EXPERIMENTS.get(protocol.__name__) if protocol.__module__.startswith("spec.") else None
-    if known is not None:
-        return known
+    if is_shipped(protocol):
+        return EXPERIMENTS[protocol.__name__]
     if not protocol.ir.rules:
         raise IonianError(f'{protocol.ir.name} has no named rules to remove; name a guard: require(condition, rule="...")')
     scope = protocol.default_scope
     if scope is None:
         raise IonianError(f"{protocol.ir.name} has no default scope; give it one: default_scope = Scope(...)")
-    ladder, cover = Ladder.of(protocol), "eager" in protocol.default_reductions
+    ladder = Ladder.of(protocol)
     found = []
     for rule, name in protocol.ir.rules:
-        rung = ladder.showing([rule]) or Rung(scope.replace(**dict.fromkeys(switches_for(protocol.ir, rule, scope), 1)))
-        found.append(Experiment(name, rung.scope, cover=cover and not rung.unreduced))
+        rung = ladder.showing([rule]) or Rung(scope.replace(**switches_for(protocol.ir, rule, scope)))
+        cover = is_eager_by_default(protocol(rung.scope)) and not rung.unreduced
+        found.append(Experiment(name, rung.scope, cover=cover))
     return tuple(found)
 
 
@@ -281,16 +290,50 @@ def run_experiment(
     removed = () if is_assumption else (experiment.rule,)
     broken = protocol(experiment.scope, without=removed, quorums=experiment.quorums)
     searched = with_actions(broken, experiment.actions) if experiment.actions else broken
-    search = partial(check, searched, engine=engine, workers=workers, constraints=experiment.constraints, progress=progress)
-    result = search(symmetry=not experiment.quorums, cover=experiment.cover, properties=experiment.properties or properties_of(broken))
+    result = search_all(searched, experiment, workers, progress, engine)
     result.bounds = replace(result.bounds, actions=experiment.actions)
     if experiment.actions and result.trace is not None:
         result.origin = Origin.of(broken)
         result.trace, result.explanation = confirm(broken, result.property, without_needless_steps(broken, result.trace))
-    if result.trace is not None and result.explanation is not None:
+    with_the_rule = _with_the_rule(protocol(experiment.scope), result)
+    if result.trace is not None and result.explanation is not None and result.trace.loop is None:
         result.trace, result.explanation = with_distinct_values(broken, result.trace, result.explanation)
-    if result.verdict == "holds" and (temporal := tuple(p.name for p in broken.ir.properties if p.kind in ir.TEMPORAL)):
-        # The rule may serve liveness, which needs a search without symmetry.
-        result = search(properties=temporal)
     written = dict(protocol.ir.rules).get(rule_id(experiment.rule), experiment.rule)
-    return RemovalResult(written, experiment, result)
+    return RemovalResult(written, experiment, result, with_the_rule)
+
+
+def search_all(
+    protocol: Protocol,
+    experiment: Experiment,
+    workers: int,
+    progress: Callable[[Progress], None] | None,
+    engine: str,
+    max_time: float | None = None,
+) -> Result:
+    """Search a protocol within the bounds of an experiment: for safety, then for liveness."""
+    search = partial(check, protocol, engine=engine, workers=workers, progress=progress, max_time=max_time)
+    safety = experiment.properties or properties_of(protocol)
+    result = search(symmetry=not experiment.quorums, cover=experiment.cover, constraints=experiment.constraints, properties=safety)
+    if result and (temporal := tuple(p.name for p in protocol.ir.properties if p.kind in ir.TEMPORAL)):
+        # The rule may serve liveness, which needs a search without symmetry.
+        return search(constraints=experiment.constraints, properties=temporal)
+    return result
+
+
+def _with_the_rule(intact: Protocol, result: Result) -> Result | None:
+    """The result for the protocol with all rules, if the same steps violate the property there."""
+    found = result.trace
+    if found is None or found.loop is not None or found.initial not in intact.initial_states():
+        return None
+    trace = Trace(Origin.of(intact), found.initial)
+    for step, _ in found.steps:
+        state = trace.states[-1]
+        is_offered = step in intact.choices(intact.ir.action(step.action), state)
+        after = outcome(intact, state, step) if is_offered else None
+        if not isinstance(after, State):
+            return None
+        trace = replace(trace, steps=(*trace.steps, (step, after)))
+    explanation = violation(intact, found.violates, trace)
+    if explanation is None:
+        return None
+    return replace(result, origin=trace.origin, trace=replace(trace, violates=found.violates), explanation=explanation)

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
+from model_check.behaviour.caveats import Caveat, naming
 from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.gate import Grounds
+from model_check.behaviour.gate import NO_PROPERTY, Grounds, no_step
 from model_check.behaviour.scope_limits import searchable
+from model_check.behaviour.spec_caveats import unasked
 from model_check.behaviour.trace import Origin, replay_path
 from model_check.behaviour.verdict import EngineResult, Verdict, check_names, confirm, resolve_names
 from model_check.explore.audit.reference import AuditError
@@ -17,6 +19,7 @@ from model_check.explore.contract import Progress, interruptible, with_some_engi
 from model_check.explore.liveness.graph import temporal
 from model_check.explore.random_walks import Task, Walked
 from model_check.explore.random_walks import walk as walk_by_interpreter
+from model_check.explore.search_caveats import UNAUDITED
 from spec.language import IonianError, Protocol
 
 _SECOND_OPINION = 20_000
@@ -36,7 +39,22 @@ class Simulation(EngineResult, Walked):
 
     def grounds(self) -> Grounds:
         """What the walks checked, for the gate."""
-        return Grounds(judged=self.distinct_states, unit="state", checked=self.properties)
+        return Grounds(judged=self.distinct_states, unit="state", checked=self.properties, caveats=tuple(self._caveats()))
+
+    def _caveats(self) -> Iterator[Caveat]:
+        if not self.properties:
+            yield Caveat("skipped", NO_PROPERTY, (), "mark one with @invariant", "not_green")
+        if not self.steps:
+            yield no_step()
+        yield Caveat("skipped", "other runs were not checked")
+        yield from naming("skipped", "not checked", self.not_checked)
+        more = "raise --walks, --steps or the scope" if self.steps else ""
+        yield from naming("never_reached", "never taken", self.never_taken, "" if self.never_reached else more)
+        yield from naming("never_reached", "never reached", self.never_reached, more)
+        if self.is_unaudited:
+            yield UNAUDITED
+        if self.origin.protocol is not None:
+            yield from unasked(self.origin.protocol.ir, self.properties)
 
     @property
     def never_taken(self) -> tuple[str, ...]:

@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from dataclasses import dataclass, field
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field, replace
 
+from model_check.behaviour.caveats import Caveat, naming
 from model_check.behaviour.gate import Grounds
 from model_check.behaviour.trace import Origin, spec_reference
 from model_check.behaviour.verdict import EngineResult, as_json
+from model_check.behaviour.wording import counted
 from model_check.explore.check import Result
 from model_check.explore.contract import ending_in_order
 from model_check.explore.ladder import EXAMPLE, Ladder
+from model_check.explore.time_limit import one_clock
 from spec.language import IonianError, Protocol, Rung
+
+_UNREACHED = ("never taken", "never reached", "never possible in this scope")
+"""A rung may lack such an action or witness altogether, so `_of_ladder` sums these up itself."""
 
 
 @dataclass(kw_only=True, repr=False)
@@ -21,16 +27,57 @@ class Climb(EngineResult):
     ladder: Ladder
     results: list[Result] = field(default_factory=list)
 
+    @property
+    def green(self) -> list[Result]:
+        """The results of the rungs that hold."""
+        return [result for result in self.results if result]
+
     def grounds(self) -> Grounds:
         """A rung without a green verdict of its own counts as skipped."""
-        green = [result for result in self.results if result.verdict == "holds"]
+        green = self.green
         done = {result.origin.scope for result in green}
+        skipped = (str(rung.scope) for rung in self.ladder.rungs if rung.scope not in done)
         return Grounds(
             judged=len(green),
             unit="scope",
             checked=tuple(dict.fromkeys(name for result in green for name in result.checked)),
-            skipped=tuple(str(rung.scope) for rung in self.ladder.rungs if rung.scope not in done),
+            caveats=(
+                *naming("skipped", "not checked", skipped, self.so_far(), "not_green"),
+                *self._of_ladder(),
+            ),
         )
+
+    def so_far(self) -> str:
+        """How many rungs hold."""
+        scopes = counted(len(self.ladder.rungs), "scope")
+        return f"no violation in {len(self.green)} of {scopes}; the rest is not decided"
+
+    def _of_ladder(self) -> Iterator[Caveat]:
+        ladder = self.ladder
+        if wrong := [rule for rule in self.origin.without if ladder.showing([rule])]:
+            yield Caveat("never_reached", f"the ladder expects a violation without: {ladder.written(wrong)}")
+        if ladder.on_no_rung:
+            yield Caveat("never_reached", f"no rung tests: {ladder.written(ladder.on_no_rung)}")
+        reached: dict[str, bool] = {}
+        for result in self.green:
+            for name, count in result.coverage.items():
+                reached[name] = reached.get(name, False) or count.enabled > 0
+            for name, depth in result.witnesses.items():
+                reached[name] = reached.get(name, False) or depth is not None
+        yield from naming("never_reached", "never reached", (name for name in reached if not reached[name]))
+
+    def of_spec(self) -> tuple[Caveat, ...]:
+        """What limits every rung. One rung makes up for what another lacks."""
+        of_rungs = [result.caveats for result in self.green]
+        shared: list[Caveat] = []
+        for caveat in of_rungs[-1] if of_rungs else ():
+            alike = [[other for other in others if other.what == caveat.what] for others in of_rungs]
+            if not all(alike) or caveat.what in _UNREACHED:
+                continue
+            names = [n for n in caveat.names if all(any(n in c.names for c in some) for some in alike)]
+            if names or not caveat.names:
+                shared.append(replace(caveat, names=tuple(names), fix="" if caveat.routine else caveat.fix))
+        return tuple(shared)
 
     def to_json(self) -> dict[str, object]:
         """The verdict, and each rung's result as `check` writes it."""
@@ -58,7 +105,7 @@ def climb(
     if not found.ladder.rungs:
         name = spec_reference(spec)
         raise IonianError(f"{name} has no ladder of scopes; leave out --thorough, or add {EXAMPLE}")
-    with ending_in_order(found):
+    with ending_in_order(found), one_clock():
         for rung in found.ladder.rungs:
             result = search(spec(rung.scope, without=tuple(protocol.without)))
             found.results.append(result)
@@ -67,6 +114,6 @@ def climb(
             found.trace, found.explanation = result.trace, result.explanation
             found.stopped = result.stopped or found.stopped
             ended(found, rung)
-            if result.trace is not None or result.stopped == "interrupted":
+            if result.trace is not None or result.stopped.startswith(("interrupted", "time limit")):
                 break
     return found

@@ -1,83 +1,125 @@
-"""Lets the time limit of a search cover its preparation: reductions, tables and generated code.
+"""Makes `--max-time` bind: for the preparation, one costly state, the audit and the explanation.
 
-A running search looks at the clock itself. Its preparation has no such places, so a timer
-interrupts it, as Ctrl-C would. A call of LLVM that has begun runs to its end.
+A running search looks at the clock between two states. Nothing else has such places, so a timer
+interrupts it, as Ctrl-C would. A search gets a moment to stop by itself first. Compiled code does
+not notice an interrupt, so the timer also asks it to return. A call of LLVM runs to its end.
 Python discards an exception in a destructor or a callback of the garbage collector. The timer
 then interrupts again.
+
+One command may search several times. All its searches share `one_clock`.
 """
 
 from __future__ import annotations
 
 import ctypes
+import math
 import sys
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
+from typing import TypeVar
+
+T = TypeVar("T")
 
 LEAST_PREPARATION = 1.0
 """In seconds. Below this, an interrupt would save nothing."""
+GRACE = 1.0
+"""The seconds that a search has to stop by itself. It looks at the clock twice a second."""
+LEAST_FOR_A_VIOLATION = 2.0
+"""A violation that is found at the last moment still gets so many seconds, to be confirmed."""
 _AGAIN_AFTER = 0.01
+_LOOK_EVERY = 0.05
 
 
 class TimeLimit:
-    """The clock of one search. `has_interrupted` says whether it has ended the preparation."""
+    """The timer of one piece of work. `has_interrupted` says whether it has ended that work.
 
-    def __init__(self, seconds: float | None) -> None:
-        self._seconds = seconds
-        self._began = time.perf_counter()
-        self._thread: int | None = None
+    Without `counts_preparation`, the time begins with the search. Without `interrupts_search`, a
+    search must stop by itself.
+    """
+
+    def __init__(
+        self, seconds: float | None, *, counts_preparation: bool = True, interrupts_search: bool = True
+    ) -> None:
+        self._seconds = math.inf if seconds is None or math.isnan(seconds) else max(seconds, LEAST_PREPARATION)
+        self._counts_preparation, self._interrupts_search = counts_preparation, interrupts_search
+        self._began = (_clock.get() or time.perf_counter()) if counts_preparation else math.inf
+        self._deadline = math.inf
+        self._searches = 0
+        self._thread = threading.get_ident()
         self._lock = threading.Lock()
         self._ended = threading.Event()
         self._is_due = True
         self._report_discarded = sys.unraisablehook
+        self._stoppers: list[Callable[[], None]] = []
         self.has_interrupted = False
 
     @contextmanager
     def running(self) -> Iterator[None]:
-        """The body prepares and searches. It gets a KeyboardInterrupt if it prepares too long."""
-        if self._seconds is None or not self._seconds < threading.TIMEOUT_MAX:
+        """The body prepares and searches. It gets a KeyboardInterrupt if it takes too long."""
+        if self._seconds == math.inf:
             yield
             return
-        self._thread = threading.get_ident()
-        delay = max(self._seconds, LEAST_PREPARATION)
-        timer = threading.Thread(target=self._watch, args=(delay,), daemon=True)
+        self._deadline = self._began + self._seconds
+        timer = threading.Thread(target=self._watch, daemon=True)
         token = _present.set(self)
         try:
             timer.start()
             yield
         finally:
             try:
-                self.look()
+                self._end()
             finally:
                 # The interrupt may have hit the first call.
-                self.look()
+                self._end()
                 _present.reset(token)
 
-    def look(self) -> float:
-        """The seconds since the preparation began. From now on, the timer interrupts nothing."""
+    def seconds_so_far(self) -> float:
+        """The seconds since the preparation began; 0 if it does not count."""
+        return time.perf_counter() - self._began if self._counts_preparation else 0.0
+
+    def enter_search(self) -> None:
+        """A part begins that keeps its figures if it is interrupted."""
         with self._lock:
-            self._thread = None
+            self._searches += 1
+            self._began = min(self._began, time.perf_counter())
+            self._deadline = self._began + self._seconds + GRACE if self._interrupts_search else math.inf
+            self._is_due = True
+
+    def leave_search(self) -> None:
+        """Such a part has ended. What follows saves and sums up, and must not be interrupted."""
+        with self._lock:
+            self._searches -= 1
+            if not self._searches:
+                self._deadline = math.inf
+
+    def _end(self) -> None:
+        with self._lock:
+            self._deadline = math.inf
         self._ended.set()
         if sys.unraisablehook == self._notice_discarded:
             sys.unraisablehook = self._report_discarded
-        return time.perf_counter() - self._began
 
-    def _watch(self, delay: float) -> None:
-        while not self._ended.wait(delay):
+    def _watch(self) -> None:
+        while not self._ended.wait(_AGAIN_AFTER if self.has_interrupted else _LOOK_EVERY):
             with self._lock:
-                if self._thread is not None and self._is_due:
-                    self._interrupt(self._thread)
-            delay = _AGAIN_AFTER
+                if time.perf_counter() < self._deadline:
+                    continue
+                if self._is_due:
+                    self._interrupt()
+                # Only after the interrupt: what compiled code returns now must never be used.
+                for stop in self._stoppers:
+                    stop()
 
-    def _interrupt(self, thread: int) -> None:
+    def _interrupt(self) -> None:
         if not self.has_interrupted:
             self._report_discarded = sys.unraisablehook
             sys.unraisablehook = self._notice_discarded
         self.has_interrupted, self._is_due = True, False
         error = ctypes.py_object(KeyboardInterrupt)
-        ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), error)
+        ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self._thread), error)
 
     def _notice_discarded(self, discarded: sys.UnraisableHookArgs) -> None:
         if discarded.exc_type is KeyboardInterrupt and threading.get_ident() == self._thread:
@@ -87,9 +129,61 @@ class TimeLimit:
 
 
 _present: ContextVar[TimeLimit | None] = ContextVar("time limit", default=None)
+_clock: ContextVar[float | None] = ContextVar("start of the first search", default=None)
+
+
+@contextmanager
+def one_clock() -> Iterator[None]:
+    """All time limits within the body count from now, or from the start of a clock around it."""
+    token = _clock.set(_clock.get() or time.perf_counter())
+    try:
+        yield
+    finally:
+        _clock.reset(token)
+
+
+def seconds_on_clock() -> float:
+    """The seconds since `one_clock` began; 0 outside it."""
+    began = _clock.get()
+    return 0.0 if began is None else time.perf_counter() - began
 
 
 def seconds_with_preparation() -> float:
     """How long this thread's search has taken; 0 if its preparation does not count."""
     limit = _present.get()
-    return 0.0 if limit is None else limit.look()
+    return 0.0 if limit is None else limit.seconds_so_far()
+
+
+@contextmanager
+def searching() -> Iterator[None]:
+    """The body is a search, or its audit."""
+    limit = _present.get()
+    if limit is None:
+        yield
+        return
+    limit.enter_search()
+    try:
+        yield
+    finally:
+        limit.leave_search()
+
+
+def stop_with(stop: Callable[[], None]) -> None:
+    """Let the timer call a function again and again when the time is up."""
+    limit = _present.get()
+    if limit is not None:
+        limit._stoppers.append(stop)
+
+
+def in_time(seconds: float | None, work: Callable[[], T]) -> T | None:
+    """The result of some work on a violation; None if the time limit ends it first."""
+    if seconds is None:
+        return work()
+    limit = TimeLimit(max(seconds, seconds_on_clock() + LEAST_FOR_A_VIOLATION))
+    try:
+        with limit.running():
+            return work()
+    except KeyboardInterrupt:
+        if limit.has_interrupted:
+            return None
+        raise

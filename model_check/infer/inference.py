@@ -7,6 +7,8 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from model_check.behaviour.caveats import Caveat
+from model_check.behaviour.verdict import Judged
 from model_check.explore.cross_check import CrossCheck
 from model_check.infer.confirming import confirm, proved_names
 from model_check.infer.language.phrases import predicates_of_text
@@ -34,7 +36,7 @@ _LEVEL_OF_DOUBT = 2
 
 
 @dataclass(frozen=True)
-class Inference:
+class Inference(Judged):
     """The result of a search for lemmas.
 
     Attributes:
@@ -62,6 +64,11 @@ class Inference:
         if self.cross_check is not None:
             return "violated"
         return "not_proved" if self.proof is None else self.proof.verdict
+
+    @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """Those of the proof. A search without one claims nothing."""
+        return () if self.proof is None else self.proof.caveats
 
 
 class _GiveUpError(Exception):

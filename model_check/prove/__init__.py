@@ -52,7 +52,6 @@ Also in this folder:
 - `sort_ends.py`: a step assumes that `x + 1` exists only where CPython evaluates it.
 - `configurations.py`, `opaque.py`: a configuration is a name, and tests of it are relations.
 - `counting.py`, `arithmetic.py`: prove the facts about those relations, and side conditions.
-- `redefined.py`: where a proof's class differs from the spec that it extends.
 - `switched_off.py`: what a proof without such facts leaves out.
 - `templates.py`: candidates for lemmas.
 - `graph.py`, `picture.py`: which lemma uses which.

@@ -17,15 +17,16 @@ from pathlib import Path
 
 import z3
 
+from model_check.behaviour.caveats import Caveat, obstacle
 from model_check.behaviour.evaluation import guarded, successors
-from model_check.behaviour.gate import objection
+from model_check.behaviour.gate import caveats_of
 from model_check.behaviour.specs import find_protocol
-from model_check.bounded.bmc import temporal_names
+from model_check.behaviour.verdict import Judged
 from model_check.explore.cross_check import CrossCheck
 from model_check.prove.definedness import DEFINED
 from model_check.prove.finite_models import SmallStep
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation, Query, obligations_of
-from model_check.prove.proof import check_provable, grounds_of, search_small_scopes
+from model_check.prove.proof import check_provable, extent_of, grounds_of, search_small_scopes
 from model_check.prove.prover import Discharge, Limits, Prover, Support
 from model_check.prove.templates import Template, templates
 from spec.language import Protocol, Scope, State, ir
@@ -41,7 +42,7 @@ _TEMPLATE_SPEEDUP = 6
 
 
 @dataclass(frozen=True)
-class Suggestion:
+class Suggestion(Judged):
     """The result of a search for lemmas. `suggested` maps the names of lemmas to their text in the spec language."""
 
     open_before: tuple[Obligation, ...]
@@ -54,8 +55,13 @@ class Suggestion:
     suggested: Mapping[str, str]
     open_after: tuple[str, ...]
     cross_check: CrossCheck = field(default_factory=CrossCheck)
-    objection: str = ""
-    not_checked: tuple[str, ...] = ()
+    caveats: tuple[Caveat, ...] = ()
+
+    @property
+    def objection(self) -> str:
+        """Why the discharged obligations are not a proof. Empty if the gate has no objection."""
+        found = obstacle(self.caveats)
+        return "" if found is None else found.statement
 
     @property
     def scope_text(self) -> str:
@@ -99,6 +105,7 @@ def suggest(protocol: type[Protocol], candidates: type[Protocol] | None = None, 
     used = search.used_with_values(wanted)
     open_after = tuple(sorted((wanted | {DEFINED}) - search.alive))
     searched = CrossCheck() if open_after else search_small_scopes(protocol, wanted, (), limits.seed)
+    grounds = grounds_of(protocol, search.discharged.values(), searched)
     texts = {p.name: generated[p.name].text if p.name in generated else p.doc.partition("\n")[0] for p in offered}
     return Suggestion(
         open_before=tuple(still_open),
@@ -111,8 +118,7 @@ def suggest(protocol: type[Protocol], candidates: type[Protocol] | None = None, 
         suggested={p.name: texts[p.name] for p in offered if p.name in used},
         open_after=open_after,
         cross_check=searched,
-        objection="" if open_after else objection(grounds_of(protocol, search.discharged.values(), searched)),
-        not_checked=temporal_names(protocol.ir),
+        caveats=() if open_after or searched.refutation else (*caveats_of(grounds), *extent_of(protocol)),
     )
 
 

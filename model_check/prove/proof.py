@@ -10,24 +10,28 @@ hold before them.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from model_check.behaviour.gate import Grounds, objection
+from model_check.behaviour.caveats import NOT_COVERED, Caveat
+from model_check.behaviour.gate import Grounds, caveats_of, no_step, objection
+from model_check.behaviour.redefined import redefinitions
+from model_check.behaviour.spec_caveats import class_caveats, removed_rules, unasked
 from model_check.behaviour.trace import scope_option
-from model_check.bounded.bmc import temporal_names
+from model_check.behaviour.verdict import Judged, as_json
+from model_check.bounded.bmc import beyond_solvers, temporal_names
 from model_check.explore.cross_check import EFFORT, Claim, CrossCheck, cross_check, small_scopes
 from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
 from model_check.prove.ledger import entry_of, read_ledger, solver_version
 from model_check.prove.needs_scope import refuse_what_needs_a_scope
-from model_check.prove.obligations import IMPLICATION, Obligation, obligations_of
+from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation, obligations_of
 from model_check.prove.processes import Task, discharge_all
 from model_check.prove.prover import Discharge, Limits
 from model_check.prove.sort_order import order_of
-from model_check.prove.switched_off import provable_part
+from model_check.prove.switched_off import left_off, provable_part, refuse_left_off, whole_of
 from spec.language import Protocol, SpecError, ir
 from spec.language.errors import nearest_or
 from spec.language.protocol import refresh
@@ -67,7 +71,7 @@ class Selection:
 
 
 @dataclass(frozen=True)
-class Proof:
+class Proof(Judged):
     """The result of a run of the prover."""
 
     protocol: type[Protocol]
@@ -81,11 +85,29 @@ class Proof:
     """CPython's search of small scopes. An open proof has it only if it found a violation."""
 
     @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the verdict does not cover. An open proof claims nothing, so it has few."""
+        found = [*removed_rules(self.protocol, self.without), *left_off(self.protocol)]
+        if (grounds := self._grounds()) is not None:
+            found += [*caveats_of(grounds), *extent_of(self.protocol, self.selection)]
+        elif self.verdict == "partly_proved":
+            found += self._of_a_part()
+        return tuple(found)
+
+    def _of_a_part(self) -> Iterator[Caveat]:
+        if any(f.obligation.action not in (INITIATION, IMPLICATION) for f in self.outcomes):
+            yield Caveat("assumed", "assumed", ("all lemmas hold before the step",), routine=True)
+
+    def _grounds(self) -> Grounds | None:
+        if self.cross_check is None or self.cross_check.refutation is not None:
+            return None
+        return grounds_of(self.protocol, self.outcomes, self.cross_check, self.selection)
+
+    @property
     def objection(self) -> str:
         """Why the discharged obligations are not a proof. Empty if the gate has no objection."""
-        if self.cross_check is None or self.cross_check.refutation is not None:
-            return ""
-        return objection(grounds_of(self.protocol, self.outcomes, self.cross_check, self.selection))
+        grounds = self._grounds()
+        return "" if grounds is None else objection(grounds)
 
     @property
     def open(self) -> list[Discharge]:
@@ -120,6 +142,7 @@ class Proof:
             "obligations": [_entry(f) for f in self.outcomes],
             "stopped": self.stopped,
             "objection": self.objection,
+            "caveats": as_json(self.caveats),
             "not_checked": list(temporal_names(self.protocol.ir)),
             "cross_check": None if self.cross_check is None else self.cross_check.to_json(),
             "seconds": round(self.seconds, 2),
@@ -135,19 +158,58 @@ def grounds_of(protocol: type[Protocol], outcomes: Collection[Discharge], search
     missing = dict.fromkeys(o.lemma for o in obligations_of(protocol) if o.lemma in needed and o not in done)
     stated = (*(p.name for p in protocol.ir.safety_properties), *(r.name for r in protocol.ir.refinements))
     asked = selection.lemmas or stated
+    checked = tuple(name for name in asked if name in shown)
+    temporal = () if selection.lemmas else temporal_names(protocol.ir)
     return Grounds(
         judged=len(done),
         unit="obligation",
-        checked=tuple(name for name in asked if name in shown),
-        has_initial_state=searched.states > 0,
+        checked=checked,
         skipped=tuple(name for name in asked if name not in shown),
         assumed=tuple(missing),
+        caveats=(*_obstacles(protocol, searched), *beyond_solvers(checked, temporal)),
     )
 
 
+def _obstacles(protocol: type[Protocol], searched: CrossCheck) -> Iterator[Caveat]:
+    if not searched.states:
+        fix = "weaken the guards of `init`, or give the spec a `default_scope` that has one"
+        yield Caveat("never_reached", "no initial state was found in small scopes", (), fix, "not_green")
+    changed = redefinitions(protocol)
+    if changed is not None and not changed.is_meant:
+        spec, these = changed.spec.__name__, "these" if changed.names[1:] else "it"
+        fix = f"rename {these}, or declare a variant: `class {protocol.ir.name}({spec}, variant=True)`"
+        yield Caveat("replaced", f"not a proof of {spec}, whose members it replaces", changed.names, fix, "not_green")
+    if searched.is_stuck:
+        yield no_step()
+
+
+def extent_of(protocol: type[Protocol], selection: Selection = Selection()) -> Iterator[Caveat]:
+    """What a complete proof assumes and leaves out."""
+    changed = redefinitions(protocol)
+    if changed is not None and changed.is_meant:
+        yield changed.caveat(f"not a proof of {changed.spec.__name__}")
+    if selection.lemmas:
+        yield from unasked(protocol.ir, selection.lemmas)
+    if assumed := assumptions(protocol):
+        yield Caveat("assumed", f"assumed: {'; '.join(assumed)}", routine=True)
+    yield from class_caveats(whole_of(protocol), protocol.ir)
+    yield Caveat("skipped", NOT_COVERED, ("liveness", "implementations"), routine=True)
+
+
 def search_small_scopes(protocol: type[Protocol], names: Collection[str], without: Collection[str], seed: int) -> CrossCheck:
-    """Let CPython try to refute properties and mappings that the solver has proved."""
-    return cross_check(small_scopes(protocol, without), Claim(names), seed=seed, effort=3 * EFFORT)
+    """Let CPython try to refute properties and mappings that the solver has proved.
+
+    If the proof has left switches off, it also searches with them on: a spec that is wrong there
+    must not be called proved.
+    """
+    found = cross_check(small_scopes(protocol, without), Claim(names), seed=seed, effort=3 * EFFORT)
+    whole = whole_of(protocol)
+    if whole is protocol or found.refutation is not None:
+        return found
+    lost = {p.name for p in whole.ir.properties} - {p.name for p in protocol.ir.properties}
+    own = [p.name for p in whole.ir.safety_properties if not p.topic and p.name in (*names, *lost)]
+    beyond = cross_check(small_scopes(whole, without), Claim(own), seed=seed)
+    return found if beyond.refutation is None else beyond
 
 
 def _entry(found: Discharge) -> dict[str, Any]:
@@ -232,6 +294,7 @@ def prove(
     load = partial(provable_part, load)
     protocol = load()
     check_provable(protocol)
+    refuse_left_off(protocol, (*selection.lemmas, *selection.actions))
     removed = frozenset(protocol.rule_named(name) for name in without)
     level = selection.of(protocol)
     wanted = list(level)

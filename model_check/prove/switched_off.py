@@ -2,29 +2,79 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import replace
+from itertools import combinations
 
+from model_check.behaviour.caveats import Caveat, naming
+from model_check.behaviour.switches import left_out_properties
 from model_check.prove.counting import monotonicity
-from spec.language import Protocol
+from spec.language import Protocol, SpecError
 from spec.language.protocol import refresh
-from spec.language.switches import with_switches
+from spec.language.switches import without_switches
+
+_FIX = "the proof has no counting_facts"
 
 
 def provable_part(load: Callable[[], type[Protocol]]) -> type[Protocol]:
-    """The protocol, with all switches off if they bring quorums about which it states no fact."""
+    """The protocol without the switches that bring quorums about which it states no fact."""
     spec = load()
     refresh(spec)
-    if not spec.ir.switches or spec.ir.counting_facts or not monotonicity(spec.ir):
+    names = _with_configurations(spec)
+    if not names:
         return spec
-    names = [name for name, _ in spec.ir.switches]
-    off = replace(with_switches(spec.ir, ()), switches=())
-    if monotonicity(off):
-        return spec
-    left_out = f"{', '.join(names)} (switched off: the proof has no counting_facts)"
+    part = without_switches(spec.ir, names)
+    kept = {p.name for p in part.properties}
+    lost = {p.name for p in spec.ir.properties} - kept
+    properties = (replace(p, uses=tuple(n for n in p.uses if n not in lost)) for p in part.properties)
     attributes = {
         "__module__": spec.__module__,
-        "ir": off,
-        "leaves_out": ", ".join(filter(None, [spec.leaves_out, left_out])),
+        "__whole__": spec,
+        "ir": replace(part, properties=tuple(properties)),
+        "theorems": tuple(name for name in spec.theorems if name not in lost),
+        "dropped_switches": (*spec.dropped_switches, *names),
+        "default_scope": spec.default_scope and spec.default_scope.replace(**dict.fromkeys(names, 0)),
     }
     return type(spec.__name__, (spec,), attributes | dict.fromkeys(names, False))
+
+
+def whole_of(part: type[Protocol]) -> type[Protocol]:
+    """The protocol of which `provable_part` has made this one."""
+    whole: type[Protocol] = vars(part).get("__whole__", part)
+    return whole
+
+
+def left_off(part: type[Protocol]) -> tuple[Caveat, ...]:
+    """The switches that a proof has turned off, and the properties that it has lost with them."""
+    whole = whole_of(part)
+    return (
+        *naming("switched_off", "switched off", _turned_off(part), _FIX, routine=True),
+        *left_out_properties(whole.ir, part.ir),
+    )
+
+
+def refuse_left_off(part: type[Protocol], names: Iterable[str]) -> None:
+    """Raise SpecError if the user asks for a lemma or an action that the proof has lost."""
+    whole, kept = ({p.name for p in c.ir.properties} | {a.name for a in c.ir.actions} for c in (whole_of(part), part))
+    for name in names:
+        if name in whole - kept:
+            found = f"`{name}` needs {' or '.join(_turned_off(part))}, which this proof leaves off"
+            raise SpecError(f"{found}; list facts about the configurations in `counting_facts`")
+
+
+def _turned_off(part: type[Protocol]) -> list[str]:
+    return [name for name, _ in whole_of(part).ir.switches if name not in dict(part.ir.switches)]
+
+
+def _with_configurations(spec: type[Protocol]) -> tuple[str, ...]:
+    """The fewest switches without which a proof needs no counting facts. Empty if none help."""
+    if not spec.ir.switches or spec.ir.counting_facts or not monotonicity(spec.ir):
+        return ()
+    names = [name for name, _ in spec.ir.switches]
+    # Proofs about the shipped specs are older than their switches, and have lemmas for none.
+    shipped = {name for cls in spec.__mro__ if cls.__module__.startswith("spec.") for name in vars(cls)}
+    for count in range(1, len(names) + 1):
+        for some in combinations(names, count):
+            if not monotonicity(without_switches(spec.ir, some)):
+                return tuple(name for name in names if name in some or name in shipped)
+    return ()

@@ -1,5 +1,6 @@
 """The tests of this folder run commands on the files in `cases/`, or on changed copies."""
 
+import json
 from pathlib import Path
 
 import pytest
@@ -40,3 +41,34 @@ def changed(tmp_path):
         return path
 
     return write
+
+
+@pytest.fixture
+def lock(changed):
+    """Write `lock.py` with some changes, and `more` at its end. Returns its path."""
+
+    def write(*changes, more=""):
+        replaced = {old: new for change in changes for old, new in change.items()}
+        return changed("lock.py", replaced, more)
+
+    return write
+
+
+@pytest.fixture
+def judged(ionian, tmp_path):
+    """Run a command with --json. Returns its status, its output and its caveats by their `what`.
+
+    The terminal must show each caveat that JSON has.
+    """
+
+    def command(line):
+        file = tmp_path / "result.json"
+        status, text = ionian(f"{line} --json {file}")
+        assert status != 2, text
+        caveats = json.loads(file.read_text())["caveats"]
+        for caveat in caveats:
+            assert all(part in text for part in (caveat["what"], *caveat["names"], caveat["fix"])), text
+        assert (status == 3) >= any(caveat["effect"] == "not_green" for caveat in caveats)
+        return status, text, {caveat["what"]: caveat["names"] for caveat in caveats}
+
+    return command

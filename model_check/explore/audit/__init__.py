@@ -15,5 +15,6 @@ depend on the number of workers. Work is counted, not timed, so an audit is repe
 After a disagreement, the verdict is never green. A short search by the interpreter, without
 reductions, looks for a violation to show. If it finds none, the result is an internal error.
 
-**What the audit cannot see**: a fault that shows only in states outside the sample.
+**What the audit cannot see**: a fault that shows only in states outside the sample. If one state
+would take CPython too long (`../cost.py`), there is no audit, and the verdict says so.
 """

@@ -8,10 +8,14 @@ from model_check.behaviour.evaluation import attempts
 from model_check.behaviour.verdict import EngineError
 from model_check.explore.audit.sample import Budget
 from model_check.explore.contract import Options
+from model_check.explore.cost import COSTLY, Costs
 from model_check.explore.interpreter import Checks
 from model_check.explore.reduction.messages import MessageReduction
 from spec.language import Map, Protocol, State, Step
 from spec.language.errors import LeavesScope
+
+_NODES_PER_WORK = 8
+_MOST_FOR_A_STATE = 50 * COSTLY
 
 
 class AuditError(EngineError):
@@ -47,6 +51,10 @@ class Reference:
         self.budget = budget
         self.checks = Checks(protocol, options.properties, options.constraints, options.refinement)
         self.reduction = MessageReduction(protocol, options)
+        costs = Costs(protocol)
+        self._for_invariants = _surcharge(sum(map(costs.of_property, self.checks.invariants)))
+        self._for_step = _surcharge(sum(map(costs.of_property, self.checks.action_properties)))
+        self._for_attempt = {a.name: _surcharge(costs.of_attempt(a)) for a in protocol.ir.actions}
         self._steps: dict[State, Steps] = {}
         self._reduced: dict[State, State] = {}
 
@@ -59,7 +67,7 @@ class Reference:
             return found
         work = 15 + weight(state) / 2
         for step, after in attempts(self.protocol, state):
-            self.budget.spend(work)
+            self.budget.spend(work + self._for_attempt[step.action])
             if isinstance(after, State):
                 found.enabled[step] = after
             elif isinstance(after, LeavesScope):
@@ -78,13 +86,13 @@ class Reference:
 
     def violated_in(self, state: State) -> str:
         """The first invariant that a state violates. Empty if there is none."""
-        self.budget.spend((4 + len(self.checks.invariants)) * weight(state))
+        self.budget.spend((4 + len(self.checks.invariants)) * weight(state) + self._for_invariants)
         return self.checks.state(state)
 
     def violated_by(self, state: State, after: State) -> str:
         """The first action property or mapping that a step violates. Empty if there is none."""
         tests = len(self.checks.action_properties) + 15 * (self.checks.mapping is not None)
-        self.budget.spend(tests * weight(state) / 2)
+        self.budget.spend(tests * weight(state) / 2 + self._for_step)
         return self.checks.step(state, after)
 
     def demand_invariants(self, state: State, whose: str) -> None:
@@ -98,6 +106,20 @@ class Reference:
         for after in dict.fromkeys(self.steps(state).enabled.values()):
             if name := self.violated_by(state, after):
                 raise AuditError.at(state, f"`{name}` is false for a step of {whose}")
+
+
+def is_affordable(protocol: Protocol, options: Options) -> bool:
+    """Whether CPython can repeat one state of a search within some seconds."""
+    costs, chosen = Costs(protocol), options.properties
+    checked = [p for p in protocol.ir.safety_properties if chosen is None or p.name in chosen]
+    steps = sum(map(costs.attempts, protocol.ir.actions))
+    on_steps = (cost for p in checked if p.on_step and (cost := costs.of_property(p)) > COSTLY)
+    return costs.of_state(checked) + steps * sum(on_steps) <= _MOST_FOR_A_STATE
+
+
+def _surcharge(cost: int) -> float:
+    """The work of an evaluation that costs far more than its state is large."""
+    return cost / _NODES_PER_WORK if cost > COSTLY else 0
 
 
 def weight(state: State) -> int:

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from model_check.explore.audit.lost_steps import hidden_by_scope
 from model_check.explore.audit.reductions import audit_messages, audit_symmetry
-from model_check.explore.audit.reference import Reference, weight
+from model_check.explore.audit.reference import Reference
 from model_check.explore.audit.sample import Budget
 from model_check.explore.contract import Options, Outcome
-from spec.language import Protocol, SpecError, State
+from spec.language import Protocol
 
 
 def audit_search(protocol: Protocol, options: Options, outcome: Outcome) -> None:
@@ -26,22 +24,3 @@ def audit_search(protocol: Protocol, options: Options, outcome: Outcome) -> None
     if outcome.left_scope and options.max_depth is None:
         reference.budget = Budget(steps, share=0.2)
         outcome.hidden = hidden_by_scope(reference, outcome.sample)
-
-
-def forbids_stutter(protocol: Protocol, options: Options, states: Iterable[State]) -> str:
-    """An action property that the receipt of a dead message could violate. Empty if none is found."""
-    if not options.eager:
-        return ""
-    reference = Reference(protocol, options, Budget(0, share=0.05))
-    checks = reference.checks
-    for state in states:
-        if reference.budget.spent or not reference.reduction.receipts:
-            break
-        for prop in checks.action_properties:
-            reference.budget.spend(weight(state))
-            try:
-                if not checks.holds(prop, state, state):
-                    return prop.name
-            except SpecError:
-                return prop.name
-    return ""

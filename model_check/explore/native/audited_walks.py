@@ -6,7 +6,7 @@ import itertools
 import random
 from dataclasses import dataclass
 
-from model_check.explore.audit.reference import AuditError, Reference, weight
+from model_check.explore.audit.reference import AuditError, Reference, is_affordable, weight
 from model_check.explore.audit.sample import SEED, Budget, Sample
 from model_check.explore.audit.walks import Passage, audit_passage
 from model_check.explore.contract import ending_in_order
@@ -70,6 +70,9 @@ class _AuditedWalks(_Walks):
         return self.row[: self.layout.fixed_words + self.tally[walk_kernel.TAIL]].copy()
 
     def _audit(self) -> None:
+        self.met.is_unaudited = not is_affordable(self.protocol, self.options)
+        if self.met.is_unaudited:
+            return
         # A step of a walk computes all successors. No reduction needs a share of the budget.
         budget = Budget(int(self.enabled.sum()), share=3)
         reference = Reference(self.protocol, self.options, budget)

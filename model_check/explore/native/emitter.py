@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
+from model_check.explore.cost import is_costly
 from model_check.explore.native.layout import Layout
 from spec.language import ir
 from spec.language.types import Type
@@ -34,6 +35,8 @@ class Writer:
         """The name of the table for each field of a record. Two records may have one name."""
         self.places: list[ir.Place] = []
         """The places of expressions that may have no value."""
+        self.may_stop = is_costly(layout.protocol)
+        """Whether loops end when the time is up. Only a costly state is worth the test."""
         self.depth = 1
         self._fresh = 0
         self.loops = 0

@@ -7,7 +7,9 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
+from functools import partial
 from typing import Any
+from weakref import WeakValueDictionary
 
 import numpy as np
 import numpy.typing as npt
@@ -24,6 +26,7 @@ from model_check.explore.native.covering.program import CoveringProgram
 from model_check.explore.native.doubtful_ends import MARK_WORDS
 from model_check.explore.native.emitter import SWITCHES
 from model_check.explore.native.layout import Layout
+from model_check.explore.time_limit import stop_with
 from spec.language import IonianError, Protocol, State
 from spec.language.errors import short_path
 
@@ -69,6 +72,8 @@ class Engine:
         self.masks = (*self._masks(), *self.program.fates)
         self._mask_words = np.array(self.masks, np.int64)
         self.memory_limit = memory.limit_of(options.max_memory)
+        self._notes = WeakValueDictionary[int, Words]()
+        stop_with(partial(_stop, self._notes))
 
     def compile(self, loops: Callable[[], object]) -> None:
         """Run the loops once on empty input, so that the search begins with machine code."""
@@ -92,7 +97,9 @@ class Engine:
     def notes_of_its_own(self) -> Words:
         """New notes for a worker."""
         marks = MARK_WORDS if self.program.doubtful else 0
-        return padded(kernel.REMOVED_RULES + len(self.masks) + marks)
+        notes = padded(kernel.REMOVED_RULES + len(self.masks) + marks)
+        self._notes[id(notes)] = notes
+        return notes
 
     def tries_of_its_own(self) -> Words:
         """New counts of argument tuples for a worker, with room for what `kernel.py` notes after them."""
@@ -155,6 +162,13 @@ class Engine:
     def coverage(self, evaluated: Words, enabled: Words, new: Words) -> dict[str, ActionCoverage]:
         """The counts of each action, by name."""
         return {name: ActionCoverage(int(evaluated[i]), int(enabled[i]), int(new[i])) for i, name in enumerate(self.actions)}
+
+
+def _stop(of_workers: WeakValueDictionary[int, Words]) -> None:
+    """Let compiled code return. The thread of the time limit calls this."""
+    for reference in of_workers.valuerefs():
+        if (notes := reference()) is not None:
+            notes[kernel.UNDEFINED] = kernel.STOPPED
 
 
 class BatchLimit:

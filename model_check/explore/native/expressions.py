@@ -165,6 +165,8 @@ class Translator(Values):
             yield from self._each_member(local, binder.type, binder.domain.set, loop)
             return
         with loop(f"for {local} in range({self.range_of(binder.domain)}):"):
+            if self.writer.may_stop:
+                self.writer.when("read_anew(notes, UNDEFINED) == STOPPED", "break")
             if isinstance(binder.domain, ir.QuorumDomain):
                 table = self.writer.table(f"QUORUMS_{binder.domain.sort.name}", self.quorum_masks(binder.domain.sort))
                 self.writer.line(f"{local} = {table}[{local}]")

@@ -53,7 +53,10 @@ class Probe:
         return compared
 
     def _last_level(self, chunk: Chunk) -> None:
+        self.budget = self.reference.budget = Budget(0)
         for number in range(0, chunk.count, 1 + chunk.count // 16):
+            if self.budget.spent:
+                return
             state = self._state_of(chunk.row(number))
             self.reference.demand_invariants(state, "a state of the search")
 

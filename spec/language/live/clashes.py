@@ -37,7 +37,7 @@ def refuse_hiding(method: Definition, may_hide: Callable[[Definition, Definition
         kind = "" if hidden.kind == "init" else f"the @{hidden.kind} "
         raise last.place.error(
             f"`{last.tree.name}` of {winner} would hide {kind}`{hidden.tree.name}` of {loser}; "
-            f"rename one of the two, or let {winner} extend {loser}"
+            f"rename one of the two, or let {winner} extend {loser} to replace it"
         )
 
 

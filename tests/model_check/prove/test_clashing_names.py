@@ -4,7 +4,7 @@ import pytest
 
 from ionian import SpecError, prove
 from model_check.prove import proof
-from model_check.prove.redefined import redefinitions
+from model_check.behaviour.redefined import redefinitions
 from proofs import SHIPPED, shipped_proof
 
 SPEC = """

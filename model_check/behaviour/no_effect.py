@@ -1,0 +1,171 @@
+"""Finds what a spec declares in vain.
+
+That is a method that nothing calls, a `Volatile` variable that no crash clears, or a misspelled
+setting. Each may be meant, so a verdict only names them.
+"""
+
+from __future__ import annotations
+
+import ast
+import difflib
+import re
+from collections.abc import Iterator
+from types import FunctionType
+
+from model_check.behaviour.caveats import Caveat, naming
+from spec.language import Protocol, ir
+from spec.language.live.functions import names_of
+from spec.language.live.marks import mark_of
+from spec.language.live.members import owners_of
+from spec.language.live.reading import Reading, reading_of
+from spec.language.source import find_class_text
+from spec.language.types import SetType
+
+_SETTINGS = [name for name in Protocol.__annotations__ if name not in ("ir", "syntax_tree")]
+
+
+def declared_in_vain(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat, ...]:
+    """The caveats for a class, whose IR at the present switches is `switched`."""
+    mark = "mark it with @action or @invariant, or delete it"
+    crash = "write the crash as an action"
+    return (
+        *naming("never_reached", "nothing calls", uncalled_methods(spec), mark),
+        *naming("never_reached", "no action clears the Volatile", uncleared(switched), crash),
+        *misspelled_settings(spec),
+    )
+
+
+# --- Methods
+
+
+def uncalled_methods(spec: type[Protocol]) -> list[str]:
+    """The methods without a decorator that no other method, caption or setting names."""
+    reading, owners = reading_of(spec), owners_of(spec, Protocol)
+    functions = [
+        (owner, name, member)
+        for owner in owners
+        for name, member in vars(owner).items()
+        if isinstance(member, FunctionType)
+    ]
+    named = {"init", *spec.counting_facts}
+    named.update(*(re.findall(r"\w+", action.caption) for action in reading.whole.actions))
+    for _, name, function in functions:
+        named |= names_of(function.__code__) - {name}
+        if mark_of(function):
+            named.add(name)
+    unnamed = ((owner, name) for owner, name, _ in functions if name not in named)
+    return list(dict.fromkeys(name for owner, name in unnamed if _is_of_spec(reading, owner, name)))
+
+
+def _is_of_spec(reading: Reading, owner: type, name: str) -> bool:
+    """Whether a method looks like an action or a property. A mixin may hold any other Python."""
+    if name in reading.methods:
+        return not reading.methods[name].kind
+    text = find_class_text(owner)
+    tree = None if text is None else text.methods.get(name)
+    if tree is None or name.startswith("__"):
+        return False
+    variables = {variable.name for variable in reading.whole.variables}
+    steps = {name for name, method in reading.methods.items() if _returns(method.tree) == "None"}
+
+    def attributes(node: ast.AST) -> set[str]:
+        return {part.attr for part in ast.walk(node) if isinstance(part, ast.Attribute)}
+
+    targets = (n for n in ast.walk(tree) if isinstance(getattr(n, "ctx", None), ast.Store))
+    if any(attributes(target) & variables for target in targets):
+        return True
+    if _returns(tree) == "bool":
+        return bool(attributes(tree) & (variables | reading.methods.keys()))
+    return bool(attributes(tree) & (steps | {"send", "receive"}))
+
+
+def _returns(tree: ast.FunctionDef) -> str:
+    return "" if tree.returns is None else ast.unparse(tree.returns)
+
+
+# --- Volatile variables
+
+
+def uncleared(protocol: ir.ProtocolIR) -> list[str]:
+    """The `Volatile` variables that no action resets, empties, or restores from stable storage."""
+    volatile = {variable.name for variable in protocol.variables if variable.kind == "volatile"}
+    if not volatile:
+        return []
+    initial = [node for node in ir.walk(protocol.init) if isinstance(node, ir.Store)]
+    cleared: set[str] = set()
+    for action in protocol.actions:
+        nodes = ir.walk(action)
+        stores = [n for n in nodes if isinstance(n, ir.Store) and n.variable in volatile]
+        reset = {s.variable for s in stores if _resets(s, initial)}
+        cleared |= reset | {node.variable for node in nodes if isinstance(node, ir.Remove)}
+        cleared |= {s.variable for s in stores if _restores(s, volatile, in_a_crash=bool(reset))}
+    # A variable that no action changes has nothing to lose.
+    changed = {name for action in protocol.actions for name in ir.written(action)}
+    return [v.name for v in protocol.variables if v.name in (volatile & changed) - cleared]
+
+
+def _resets(store: ir.Store, initial: list[ir.Store]) -> bool:
+    """Whether an assignment may give its variable the initial value, or a constant if that varies."""
+    firsts = [v for first in initial if first.variable == store.variable for v in _values(first.value)]
+    varies = not all(map(_is_constant, firsts))
+    return any(value in firsts or (varies and _is_constant(value)) or _shrinks(value) for value in _values(store.value))
+
+
+def _restores(store: ir.Store, volatile: set[str], in_a_crash: bool) -> bool:
+    """Whether an assignment copies stable storage. Within a crash, it may also calculate with it."""
+    for value in _values(store.value):
+        is_copy = isinstance(value, ir.Read) and value.variable not in volatile
+        if is_copy or (in_a_crash and _may_come_from_disk(value)):
+            return True
+    return False
+
+
+def _may_come_from_disk(value: ir.Expr) -> bool:
+    """False for a constant, for growth, and for an element such as the node that takes the step."""
+    if isinstance(value, ir.Neighbour | ir.Shift | ir.SetOperation | ir.Append):
+        return False
+    bare = value.value if isinstance(value, ir.Some) else value
+    is_element = isinstance(bare, ir.Name) and not getattr(bare.type, "ordered", True)
+    return not is_element and not _is_constant(value)
+
+
+def _values(expr: ir.Expr) -> Iterator[ir.Expr]:
+    """What an expression may give a variable, or an entry of it."""
+    match expr:
+        case ir.MapComprehension(value=inner) | ir.LetIn(body=inner):
+            yield from _values(inner)
+        case ir.Call(helper=helper):
+            yield from _values(helper.body)
+        case ir.Conditional(then=then, otherwise=otherwise):
+            yield from _values(then)
+            yield from _values(otherwise)
+        case _:
+            yield expr
+
+
+def _is_constant(value: ir.Expr) -> bool:
+    return not any(isinstance(node, ir.Name | ir.Read) for node in ir.walk(value))
+
+
+def _shrinks(value: ir.Expr) -> bool:
+    """Whether a value is a set from which members were taken."""
+    if isinstance(value, ir.SetOperation):
+        return value.operator != "|"
+    return isinstance(value.type, SetType) and isinstance(value, ir.SetComprehension)
+
+
+# --- Settings
+
+
+def misspelled_settings(spec: type[Protocol]) -> Iterator[Caveat]:
+    """A caveat for each unused attribute that resembles a setting, such as `weak_fair`."""
+    used = {*dir(Protocol), *Protocol.__annotations__, *reading_of(spec).numbers}
+    members = {name: member for owner in owners_of(spec, Protocol) for name, member in vars(owner).items()}
+    for name, member in members.items():
+        if name in used or callable(member) or isinstance(member, property):
+            continue
+        near = difflib.get_close_matches(name.lower(), _SETTINGS, n=1, cutoff=0.75)
+        if not near and "fair" in name.lower():
+            near = ["strongly_fair" if "strong" in name.lower() else "weakly_fair"]
+        if near:
+            yield Caveat("skipped", "not a setting of Ionian", (name,), f"write `{near[0]}`")

@@ -1,0 +1,113 @@
+"""Finds where a class differs from the spec that it extends.
+
+Python lets a subclass replace a helper, a fixed value or a property, also by a mere clash of names.
+A proof is then about another protocol, and is not green unless its class is declared a variant.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from model_check.behaviour.caveats import Caveat, naming
+from spec.language import Protocol, ir
+from spec.language.live.clashes import calls_super
+from spec.language.live.functions import Definition
+from spec.language.live.reading import reading_of, until_read_again
+
+
+@dataclass(frozen=True)
+class Redefinitions:
+    """A base class, and its parts that have another meaning in a class with lemmas."""
+
+    spec: type[Protocol]
+    names: tuple[str, ...]
+    is_meant: bool
+    """Whether only variants make the changes."""
+
+    def caveat(self, lead: str) -> Caveat:
+        """The changes as a note."""
+        return Caveat("replaced", f"{lead}: this class changes {', '.join(self.names)}", routine=True)
+
+
+def redefinitions(proof: type[Protocol]) -> Redefinitions | None:
+    """What a proof changes. None if it only adds lemmas, history and steps, or extends no spec."""
+    return _redefinitions(proof)  # type: ignore[arg-type]  # classes are hashable
+
+
+@until_read_again
+@functools.lru_cache(maxsize=16)
+def _redefinitions(proof: type[Protocol]) -> Redefinitions | None:
+    classes = [cls for cls in proof.__mro__ if issubclass(cls, Protocol) and cls is not Protocol]
+    # A spec may have lemmas of its own. It is still the spec, if it is where the protocol begins.
+    roots = [cls for cls in classes if not any(base in classes for base in cls.__mro__[1:])]
+    specs = [cls for cls in classes if not _lemmas(cls)]
+    specs += [root for root in roots if _lemmas(root) and _lemmas(proof) - _lemmas(root)]
+    added = [cls for cls in proof.__mro__ if not any(cls in spec.__mro__ for spec in specs)]
+    found = None
+    for spec in specs:
+        changes = [(name, _protocol_of(cls, classes)) for cls in added for name in _replaced(spec, cls)]
+        if unmeant := [name for name, protocol in changes if not protocol.is_variant]:
+            return Redefinitions(spec, tuple(dict.fromkeys(unmeant)), is_meant=False)
+        if changes and found is None:
+            found = Redefinitions(spec, tuple(dict(changes)), is_meant=True)
+    return found
+
+
+def replaced_methods(spec: type[Protocol]) -> tuple[Caveat, ...]:
+    """The actions and properties of base classes that never run, although no variant says so."""
+    classes = [cls for cls in spec.__mro__ if issubclass(cls, Protocol)]
+    names = [
+        f"{name} of {hidden.owner.__name__}"
+        for name, method in reading_of(spec).methods.items()
+        for last, hidden in _replacement(method)
+        if hidden.kind not in ("", "lane", "lemma", "witness") and hidden.owner and last.owner
+        if not _protocol_of(last.owner, classes).is_variant
+    ]
+    return naming("replaced", "replaced by a method of the same name", names)
+
+
+def _replacement(method: Definition) -> Iterator[tuple[Definition, Definition]]:
+    """The last method of a chain that runs, and the one above it, if there is one."""
+    last = next((each for each in method.chain() if not calls_super(each)), None)
+    if last is not None and last.above is not None:
+        yield last, last.above
+
+
+def _lemmas(spec: type[Protocol]) -> set[str]:
+    return {p.name for p in spec.ir.properties if p.topic}
+
+
+def _protocol_of(owner: type, classes: list[type[Protocol]]) -> type[Protocol]:
+    """A protocol itself; for a mixin, the first protocol that has it."""
+    return next(cls for cls in reversed(classes) if owner in cls.__mro__)
+
+
+def _replaced(spec: type[Protocol], cls: type) -> list[str]:
+    """The members of a class that give a part of the spec another meaning."""
+    parts = _helpers_and_claims(spec.ir)
+    # Unless the class is a variant, the parser has checked that its actions change nothing.
+    if vars(cls).get("is_variant"):
+        parts |= {"init", *(action.name for action in spec.ir.actions)}
+    if "ir" in vars(cls) and "__reading__" not in vars(cls):
+        return []  # derived from a spec by a program
+    others = [name for name, value in vars(cls).items() if getattr(spec, name, value) != value]
+    return [name for name in others if name in parts or _is_fixed_value(spec, name)]
+
+
+def _helpers_and_claims(spec: ir.ProtocolIR) -> set[str]:
+    """The safety properties and mappings of a spec, and the helpers that they and its steps call."""
+    own = [p for p in spec.safety_properties if not p.topic]
+    claims = {p.name for p in own} | {r.name for r in spec.refinements}
+    mapped = (value for mapping in spec.refinements for _, value in mapping.assignments)
+    nodes = ir.walk_all((spec.init, *spec.actions, *(p.body for p in own), *mapped))
+    helpers = {node.helper.name for node in nodes if isinstance(node, ir.Call)}
+    procedures = {node.procedure.name for node in nodes if isinstance(node, ir.Perform)}
+    return claims | helpers | procedures
+
+
+def _is_fixed_value(spec: type[Protocol], name: str) -> bool:
+    """Whether a name stands for a value such as `CAREFUL = True`."""
+    is_setting = name.startswith("__") or hasattr(Protocol, name)
+    return not is_setting and isinstance(getattr(spec, name), int)

@@ -1,0 +1,53 @@
+"""The caveats that lie in a spec itself. Every engine's result has them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
+from model_check.behaviour.no_effect import declared_in_vain
+from model_check.behaviour.redefined import redefinitions, replaced_methods
+from model_check.behaviour.switches import left_out_properties, switches_off
+from spec.language import Protocol, ir
+
+
+def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
+    """The caveats of a protocol at its scope. None of them rules out a green verdict."""
+    spec = type(protocol)
+    changed = redefinitions(spec)
+    return (
+        *removed_rules(spec, protocol.without),
+        *(() if changed is None else (changed.caveat(f"not {changed.spec.__name__} itself"),)),
+        *class_caveats(spec, protocol.ir),
+        *switches_off(protocol),
+        *left_out_properties(spec.ir, protocol.ir),
+    )
+
+
+def class_caveats(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat, ...]:
+    """What a class declares in vain, replaces or leaves out, given its IR at some switches."""
+    return (*declared_in_vain(spec, switched), *replaced_methods(spec), *_left_out(spec))
+
+
+def removed_rules(spec: type[Protocol], without: Collection[str]) -> Iterator[Caveat]:
+    """A caveat for each rule that the user has removed."""
+    for rule, written in spec.ir.rules:
+        if rule in without:
+            yield Caveat("switched_off", "without the rule", (written,), routine=True)
+
+
+def unasked(protocol: ir.ProtocolIR, checked: Collection[str]) -> tuple[Caveat, ...]:
+    """The invariants and action properties that `--property` has left out. Lemmas do not count."""
+    others = (p.name for p in protocol.safety_properties if not p.topic and p.name not in checked)
+    return naming("skipped", "other properties, not checked", others, routine=True)
+
+
+def _left_out(spec: type[Protocol]) -> tuple[Caveat, ...]:
+    """The spec's own words for what it lacks. Without any, the parts that a variant has dropped."""
+    owner = next(cls for cls in spec.__mro__ if {"dropped_actions", "dropped_switches"} & vars(cls).keys())
+    is_explained = bool(vars(owner).get("leaves_out"))
+    dropped = () if is_explained else (*spec.dropped_actions, *spec.dropped_switches)
+    return (
+        *naming("switched_off", "dropped from the base class", dropped, routine=True),
+        *naming("skipped", NOT_COVERED, filter(None, [spec.leaves_out]), routine=True),
+    )

@@ -1,0 +1,133 @@
+"""A switch that is off equals the spec without that part, and every verdict names it."""
+
+import pytest
+
+from ionian import assert_holds, assert_proved
+from model_check.behaviour.specs import find_protocol
+from tests.verdicts.locks import ABOVE, COMMANDS, LEASES, ON_BY_DEFAULT, UNGUARDED, method, step
+
+YOUNG = method("young", "return all(not self.leases or not self.old[n] for n in Node)", "invariant")
+
+
+@pytest.mark.parametrize("command", COMMANDS[:-1])
+def test_every_verdict_names_the_switch_and_what_it_leaves_out(command, judged, lock):
+    status, _, caveats = judged(f"{command} {lock(LEASES, more=YOUNG)}")
+    assert (status, caveats["switched off"]) == (0, ["leases"])
+    assert caveats["properties of parts that are off"] == ["young"]
+
+
+def test_an_option_that_names_a_part_says_how_to_turn_it_on(ionian, lock):
+    status, text = ionian(f"check {lock(LEASES, more=YOUNG)} --property young")
+    assert (status, "switched off; add --leases 1" in text) == (2, True)
+
+
+def test_fairness_and_liveness_of_the_part_go_with_it(lock):
+    ages = method("ages", "return self.leases and self.has[n], self.old[n]", "leads_to", ", n: Node", "tuple[bool, bool]")
+    assert_holds(find_protocol(str(lock(LEASES, more=ages + '    weakly_fair = ("expire(n)",)'))))
+
+
+READERS = {
+    "a caption": ({"@action\n    def acquire": '@action("old: {self.old[n]}")\n    def acquire'}, "", "old: False"),
+    "a lane": ({}, method("cell", 'return f"<{self.old[n]}>"', "lane", ", n: Node", "str"), "<False>"),
+    "an explanation": ({"a == b for": "a == b or (self.leases and self.old[a]) for"}, "", "a = n1, b = n2"),
+}
+
+
+@pytest.mark.parametrize("reader", READERS)
+def test_a_counterexample_may_read_a_variable_that_is_off(reader, ionian, lock, tmp_path):
+    change, more, says = READERS[reader]
+    status, text = ionian(f"check {lock(LEASES, UNGUARDED, change, more=more)} --html {tmp_path / 'run.html'}")
+    assert (status, says in text) == (1, True), text
+
+
+def test_a_switch_that_is_on_by_default_stays_off_in_the_command_and_the_trace(ionian, lock, tmp_path):
+    trace = tmp_path / "run.itf.json"
+    status, text = ionian(f"check {lock(LEASES, UNGUARDED, ON_BY_DEFAULT)} --leases 0 --itf {trace}")
+    assert (status, "--nodes 2 --leases 0" in text.replace("\\ ", "")) == (1, True)
+    status, text = ionian(f"replay {trace}")
+    assert (status, "VALID 2 steps" in text) == (0, True), text
+
+
+def test_a_default_reduction_goes_with_the_messages(ionian, lock):
+    messages = {
+        ABOVE: "@record\nclass Note:\n    to: Node\n",
+        "    has: Map[Node, bool]\n": '    has: Map[Node, bool]\n    on: Switch\n    notes: Set[Note]\n    default_reductions = frozenset({"eager"})\n',
+        "    def init(self) -> None:\n": "    def init(self) -> None:\n        self.notes = Set()\n",
+    }
+    path = lock(messages, more=step("notify", "require(self.on); self.notes |= {Note(n)}"))
+    assert ionian(f"check {path}")[0] == ionian(f"check {path} --scope-on 1")[0] == 0
+
+
+def test_break_finds_a_rule_that_needs_a_switch_off(judged, lock):
+    rule = {"require(self.free())": 'require(not self.leases); require(self.free(), rule="wait")'}
+    assert judged(f"break {lock(LEASES, ON_BY_DEFAULT, rule)} --rule wait")[0] == 0
+
+
+def refining(has="self.has", old="self.old"):
+    image = f"return Lock.state_of(has={has}, old={old})"
+    return method("image", image, "refines(Lock)", returns="Lock")
+
+
+PLAIN = f"""
+class Impl(Protocol):
+    default_scope = Scope(node=2)
+    has: Map[Node, bool]
+{method("init", "self.has = Map({n: False for n in Node})", returns="None")}
+{step("take", "self.has[n] = True")}
+"""
+NEVER_OLD = "Map({n: False for n in Node})"
+STRICT = {"require(self.free())": "require(not self.leases or self.free())"}
+
+
+@pytest.mark.parametrize("engine", ["native", "interpreter"])
+@pytest.mark.parametrize(
+    ("changes", "impl", "status"),
+    [
+        pytest.param([], f"class Impl(Lock):{refining()}", 0, id="off in both"),
+        pytest.param([STRICT], PLAIN + refining(old=NEVER_OLD), 0, id="off in the abstract spec"),
+        pytest.param([STRICT, ON_BY_DEFAULT], PLAIN + refining(old=NEVER_OLD), 1, id="on in the abstract spec"),
+        pytest.param([STRICT], PLAIN + refining(old="self.has"), 1, id="a variable that is off must not change"),
+    ],
+)
+def test_a_refinement_sets_the_switches_of_both_specs(changes, impl, status, engine, judged, lock):
+    path = lock(LEASES, *changes, more=impl)
+    found, text, caveats = judged(f"refine {path}:Impl {path}:Lock --engine {engine}")
+    assert (found, "warning" in text) == (status, False), text
+    assert ("switched off in Lock" in caveats) == (ON_BY_DEFAULT not in changes)
+
+
+def with_members(guard="self.free()", change="pass"):
+    return {
+        ABOVE: """@configuration
+class Members:
+    voters: Set[Node]
+
+def decides(some: Set[Node], members: Members) -> bool:
+    return is_majority(some, members.voters)
+""",
+        "    has: Map[Node, bool]\n": "    has: Map[Node, bool]\n    fast: Switch\n    members: Switch\n    group: Members\n",
+        "    def init(self) -> None:\n": "    def init(self) -> None:\n        self.group = Members(Set(Node))\n",
+        "require(self.free())": f"require({guard})",
+        "    def free(": f"""    @action
+    def change(self, some: Set[Node], n: Node) -> None:
+        require(self.members)
+        require(decides(some, self.group))
+        self.group = Members(some)
+        {change}
+
+    def free(""",
+    }
+
+
+@pytest.mark.slow
+def test_a_proof_turns_off_only_the_switches_of_configurations(judged, lock):
+    assert judged(f"prove {lock(with_members('self.fast or self.free()'))} --jobs 1")[0] == 1
+    path = lock(with_members(), {"Scope(node=2)": "Scope(node=2, members=1, fast=1)"})
+    status, text, caveats = judged(f"prove {path} --jobs 1")
+    assert (status, caveats["switched off"], "with and without: fast" in text) == (0, ["members"], True)
+    assert assert_proved(find_protocol(str(path))).caveats[0].names == ("members",)
+
+
+def test_a_violation_behind_a_switch_that_the_proof_leaves_off_is_shown(judged, lock):
+    status, text, _ = judged(f"prove {lock(with_members(change='self.has[n] = True'))} --jobs 1")
+    assert (status, "needs a switch that the proof leaves off" in text) == (1, True)

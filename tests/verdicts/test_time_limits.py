@@ -1,0 +1,89 @@
+"""`--max-time` also ends the audit, one costly state and an explanation.
+
+No test measures time. Without the limit, each would run for minutes or for years.
+"""
+
+import time
+
+import pytest
+
+from ionian import Scope, check, simulate
+from model_check.behaviour import verdict
+from model_check.behaviour.specs import find_protocol
+from model_check.explore import check as checking
+from model_check.explore import time_limit
+from model_check.explore.search_caveats import UNAUDITED
+from spec.consensus import Consensus
+
+FOUR_SETS = {"for b in subsets(Node)\n": "for b in subsets(Node) for c in subsets(Node) for d in subsets(Node)\n", "a & b !=": "(a | c) & (b | d) !="}
+IN_A_GUARD = {"require(True)": "require(self.meet())", "return self.meet()": "return True"}
+BROKEN = Consensus(without=("choose only once",))
+
+
+@pytest.fixture(autouse=True)
+def _impatient(monkeypatch):
+    monkeypatch.setattr(time_limit, "GRACE", 0.1)
+    monkeypatch.setattr(time_limit, "LEAST_PREPARATION", 0)
+
+
+def for_ever(*_, **__):
+    while True:
+        pass
+
+
+def test_the_audit_prices_an_invariant_by_its_loops():
+    spec = find_protocol("majorities_meet.py")
+    result = check(spec(Scope(node=7)), deadlock=False)
+    assert (result.verdict, result.distinct_states) == ("holds", 128)
+    assert 0 < result.audited_states < 4
+
+
+@pytest.mark.slow
+def test_a_state_that_is_too_costly_for_cpython_is_not_audited_and_the_verdict_says_so():
+    protocol = find_protocol("majorities_meet.py")(Scope(node=11))
+    for result in (check(protocol, max_depth=1), simulate(protocol, walks=1, steps=2)):
+        assert (bool(result), result.audited_states, UNAUDITED in result.caveats) == (True, 0, True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("command", "changes"),
+    [
+        ("", {}),
+        ("--engine interpreter", {}),
+        ("--workers 2", IN_A_GUARD),
+        ("--save {}", {}),
+        ("--estimate", {}),
+    ],
+)
+def test_the_limit_ends_one_costly_state(command, changes, ionian, changed, tmp_path, monkeypatch):
+    monkeypatch.setenv("IONIAN_PROGRAM", "optimized")  # the optimizer must keep the test in the loop
+    path = changed("majorities_meet.py", FOUR_SETS | changes)
+    status, text = ionian(f"check {path} --nodes 12 --max-time 2 {command.format(tmp_path / 'saved')}")
+    assert (status, "stopped: time limit of 2 s" in text) == (3, True)
+
+
+def test_the_limit_ends_the_audit(monkeypatch):
+    monkeypatch.setattr(checking, "audit_search", for_ever)
+    result = check(Consensus, engine="interpreter", max_time=0.2)
+    assert (result.verdict, result.stopped) == ("inconclusive", "time limit of 0.2 s")
+
+
+def test_the_limit_ends_an_explanation_and_the_verdict_stays(monkeypatch):
+    monkeypatch.setattr("model_check.behaviour.explain.narrow", for_ever)
+    result = check(BROKEN, engine="interpreter", max_time=1)
+    assert (result.verdict, result.explanation.conjunct) == ("violated", "agreement")
+    assert "time limit" in result.warnings[0]
+
+
+def test_a_violation_is_not_reported_before_it_is_confirmed(monkeypatch):
+    monkeypatch.setattr(verdict, "violation", for_ever)
+    result = check(BROKEN, engine="interpreter", max_time=1)
+    assert (result.verdict, result.trace) == ("inconclusive", None)
+    assert "no time to confirm" in result.warnings[0]
+
+
+def test_all_searches_of_a_command_share_one_clock():
+    with time_limit.one_clock():
+        time.sleep(0.3)
+        assert check(Consensus, engine="interpreter", max_time=0.2).stopped == "time limit of 0.2 s"
