@@ -9,7 +9,7 @@ from __future__ import annotations
 import ast
 import difflib
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from types import FunctionType
 
 from model_check.behaviour.caveats import Caveat, naming
@@ -58,29 +58,27 @@ def uncalled_methods(spec: type[Protocol]) -> list[str]:
 
 
 def _is_of_spec(reading: Reading, owner: type, name: str) -> bool:
-    """Whether a method looks like an action or a property. A mixin may hold any other Python."""
+    """Whether a method looks like a part of the spec. A mixin may hold any other Python."""
     if name in reading.methods:
         return not reading.methods[name].kind
     text = find_class_text(owner)
     tree = None if text is None else text.methods.get(name)
     if tree is None or name.startswith("__"):
         return False
+    returns = "" if tree.returns is None else ast.unparse(tree.returns)
+    if returns not in ("", "None"):
+        return returns != "str"
     variables = {variable.name for variable in reading.whole.variables}
-    steps = {name for name, method in reading.methods.items() if _returns(method.tree) == "None"}
-
-    def attributes(node: ast.AST) -> set[str]:
-        return {part.attr for part in ast.walk(node) if isinstance(part, ast.Attribute)}
-
-    targets = (n for n in ast.walk(tree) if isinstance(getattr(n, "ctx", None), ast.Store))
-    if any(attributes(target) & variables for target in targets):
-        return True
-    if _returns(tree) == "bool":
-        return bool(attributes(tree) & (variables | reading.methods.keys()))
-    return bool(attributes(tree) & (steps | {"send", "receive"}))
+    parts = list(ast.walk(tree))
+    targets = [part for part in parts if isinstance(getattr(part, "ctx", None), ast.Store)]
+    called = [part.func for part in parts if isinstance(part, ast.Call)]
+    effects = {*reading.methods, "require", "send", "receive"}
+    return bool(_names(targets) & variables or _names(called) & effects)
 
 
-def _returns(tree: ast.FunctionDef) -> str:
-    return "" if tree.returns is None else ast.unparse(tree.returns)
+def _names(nodes: Sequence[ast.AST]) -> set[str]:
+    parts = (part for node in nodes for part in ast.walk(node))
+    return {getattr(part, "attr", "") or getattr(part, "id", "") for part in parts}
 
 
 # --- Volatile variables

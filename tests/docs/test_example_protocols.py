@@ -10,7 +10,6 @@ import pytest
 
 from ionian import check
 from model_check.behaviour.specs import find_protocol
-from model_check.explore.gaps import gaps
 from model_check.explore.rule_removal import Experiment, run_experiment
 from spec.language import Protocol, ir
 from tests.model_check.tlc import JAR, judge
@@ -55,7 +54,8 @@ def test_each_is_short_and_complete(path):
 def test_it_holds_and_needs_its_fairness(name):
     protocol = example(name)()
     result = check(protocol, engine=engine(name))
-    assert (result.verdict, result.distinct_states, gaps(result)) == ("holds", STATES[name], [])
+    findings = [caveat for caveat in result.caveats if not caveat.routine]
+    assert (result.verdict, result.distinct_states, findings) == ("holds", STATES[name], [])
     fair = tuple(text.partition("(")[0] for text in (*protocol.weakly_fair, *protocol.strongly_fair))
     assert check(protocol, engine=engine(name), unfair=fair).verdict == "violated"
 

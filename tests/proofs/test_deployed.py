@@ -12,7 +12,7 @@ from model_check.prove.ledger import read_ledger
 from model_check.prove.obligations import Obligation, obligations_of, untouched
 from model_check.prove.proof import prove
 from model_check.prove.prover import Limits, Prover
-from model_check.prove.switched_off import provable_part
+from model_check.prove.switched_off import left_off, provable_part
 from proofs import find_proof
 from proofs.any_raft import AnyRaftProof
 from proofs.deployed.drift import lease_ends_first
@@ -67,7 +67,7 @@ class WithoutFacts(RaftProof, DeployedRaft):
 def test_a_proof_without_counting_facts_covers_fixed_members_and_says_so():
     part = provable_part(lambda: WithoutFacts)
     assert [a.name for a in part.ir.actions] == [a.name for a in DeployedRaft().ir.actions]
-    assert part.leaves_out.startswith("members, reads, leases (switched off")
+    assert left_off(part)[0].statement == "switched off: members, reads, leases"
     obligation = Obligation("become_leader", "leaders_were_elected")
     assert Prover(part, frozenset(), Limits()).discharge(obligation, read_ledger(part)[obligation]).discharged
     assert cross_check([part(Scope(node=1, term=1, index=1, value=1))], Claim(["log_matching"]), effort=3000).states > 10

@@ -17,7 +17,7 @@ from spec.consensus import Consensus
 from spec.language import Protocol, Scope
 from spec.voting import Voting
 
-ORIGIN = "spec scope quorums without verdict stopped seconds"
+ORIGIN = "caveats spec scope quorums without verdict stopped seconds"
 BROKEN = Consensus(Scope(value=2), without=("choose only once",))
 SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
 

@@ -1,0 +1,79 @@
+"""Other ways to write a random spec. None of them may change a verdict.
+
+Each changes a module in place, and returns the new names that it has given.
+"""
+
+from __future__ import annotations
+
+import ast
+
+from awkward_names import rename
+
+
+def protocols_in(tree):
+    return [node for node in tree.body if getattr(node, "name", "") in ("Base", "P")]
+
+
+def _methods(cls):
+    return [item for item in cls.body if isinstance(item, ast.FunctionDef)]
+
+
+def _lines(text):
+    return ast.parse(text).body
+
+
+def renamed(tree, chance):
+    """Give sorts, variables, methods and locals awkward names."""
+    return rename(tree, chance, chance.choice([0.3, 1]))
+
+
+def in_mixins(tree, chance):
+    """Move the first methods of each protocol into mixins. The order of the actions stays."""
+    for cls in protocols_in(tree):
+        methods = _methods(cls)
+        ends = sorted(chance.randint(1, len(methods)) for _ in range(chance.randint(1, 3)))
+        for start, end in zip([0, *ends], ends, strict=False):
+            (mixin,) = _lines(f"class {cls.name}Part{len(cls.bases)}: pass")
+            mixin.body += methods[start:end]
+            tree.body.insert(tree.body.index(cls), mixin)
+            cls.bases.insert(0, ast.Name(mixin.name))
+        cls.body = [item for item in cls.body if item not in methods[: ends[-1]]] + [ast.Pass()]
+    return {}
+
+
+_PARTS = (
+    "@invariant\ndef extra_safe(self) -> bool: return not self.extra or not self.used",
+    "@invariant\ndef extra_each(self) -> bool: return all(not self.extra or self.used for q in Node)",
+    "@action_property\ndef extra_step(self, after: P) -> bool: return not self.extra or after.used",
+    "@witness\ndef extra_seen(self) -> bool: return self.extra and self.used",
+    "@eventually\ndef extra_done(self) -> bool: return not self.extra or self.used",
+    "@leads_to\ndef extra_next(self) -> tuple[bool, bool]: return self.extra and self.used, False",
+    "@lane\ndef extra_cell(self, q: Node) -> str: return str(self.used)",
+)
+_GUARDS = ("self.extra", "self.extra and not self.used", "self.has_extra()")
+_IN_ACTIONS = ("if self.extra: self.used = True", "require(not self.extra or self.used)")
+
+
+def with_a_switch(tree, chance):
+    """Add a part that is off: a variable, an action, properties, and statements in other actions."""
+    cls, *others = protocols_in(tree)
+    for method in _methods(cls):
+        marks = list(map(ast.unparse, method.decorator_list))
+        if method.name == "init":
+            method.body += _lines("self.used = False")
+        elif marks == ["action"] and chance.random() < 0.5:
+            method.body += _lines(chance.choice(_IN_ACTIONS))
+            method.decorator_list = [ast.parse('action("used: {self.used}")', mode="eval").body]
+    guard = chance.choice(_GUARDS)
+    cls.body += _lines(f"extra: Switch\nused: bool\n@action\ndef use(self):\n require({guard})\n self.used = True")
+    if "has_extra" in guard:
+        cls.body += _lines("def has_extra(self) -> bool: return self.extra")
+    for part in chance.sample(_PARTS, chance.randint(0, len(_PARTS))):
+        cls.body += _lines(part)
+    for call in (node for other in others for node in ast.walk(other) if isinstance(node, ast.Call)):
+        if ast.unparse(call.func) == "Base.state_of":
+            call.keywords.append(ast.keyword("used", ast.parse("self.used", mode="eval").body))
+    return {}
+
+
+REWRITINGS = {"mixins": in_mixins, "switch": with_a_switch, "names": renamed}
