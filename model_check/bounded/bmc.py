@@ -58,14 +58,16 @@ class BmcResult(EngineResult):
         """What Z3 and CPython checked."""
         if self.cross_check is None:
             return None
-        caveats = (*self.cross_check.obstacles(), *self._caveats())
+        caveats = tuple(self._caveats(self.cross_check))
         return Grounds(judged=self.cross_check.states, unit="state", checked=self.properties, caveats=caveats)
 
-    def _caveats(self) -> Iterator[Caveat]:
-        if self.max_depth and not self.has_step:
-            yield no_step(self.bounds.constraints)
+    def _caveats(self, searched: CrossCheck) -> Iterator[Caveat]:
+        if searched.hidden:
+            yield Caveat("skipped", searched.hidden, effect="not_green")
         yield Caveat("skipped", "longer behaviours were not checked")
         yield from beyond_solvers(self.properties, self.not_checked)
+        if not self.has_step:
+            yield no_step(self.bounds.constraints)
         if self.origin.protocol is not None:
             yield from unasked(self.origin.protocol.ir, (*self.properties, *self.not_checked))
         bounds = {"runs beyond the constraints": self.bounds.constraints, "runs from other states": self.bounds.start}

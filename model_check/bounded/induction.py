@@ -15,7 +15,7 @@ from typing import Any
 
 from model_check.behaviour.caveats import Caveat, naming
 from model_check.behaviour.evaluation import TYPE_INVARIANT
-from model_check.behaviour.gate import Grounds, no_step
+from model_check.behaviour.gate import Grounds
 from model_check.behaviour.nesting import blaming_nesting
 from model_check.behaviour.trace import Origin
 from model_check.behaviour.verdict import EngineResult, Verdict, resolve_names
@@ -72,8 +72,6 @@ class InductionResult(EngineResult):
     def _obstacles(self, limits: list[str]) -> Iterator[Caveat]:
         if self.cross_check is not None:
             yield from self.cross_check.obstacles()
-            if self.cross_check.is_stuck:
-                yield no_step()
         fix = "raise --slots, add an invariant that limits the set, or use `ionian prove`"
         if self.untested:
             fix = "inductive only if all properties are: leave out --property"

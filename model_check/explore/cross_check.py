@@ -16,6 +16,7 @@ from dataclasses import dataclass, replace
 from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.evaluation import guarded, outcome
 from model_check.behaviour.explain import Explanation
+from model_check.behaviour.gate import no_step
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import as_json, confirm
 from model_check.explore.audit.lost_steps import hidden_by_scope
@@ -101,6 +102,8 @@ class CrossCheck:
         """What the search has found against a green verdict, short of a violation."""
         if self.hidden:
             yield Caveat("skipped", self.hidden, effect="not_green")
+        if self.is_stuck:
+            yield no_step()
 
     def to_json(self) -> dict[str, object]:
         """The scopes and the violation as JSON values."""

@@ -65,6 +65,7 @@ class Result(EngineResult, Outcome):
     def notes(self) -> Iterator[Caveat]:
         """The caveats of the search that leave its verdict green."""
         yield from search_caveats.unreached(self)
+        yield from search_caveats.cut_short(self)
         yield from search_caveats.never_taken(self)
         yield from search_caveats.extent(self)
         if self.origin.protocol is not None:

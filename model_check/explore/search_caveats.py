@@ -61,6 +61,12 @@ def unreached(result: Result) -> Iterator[Caveat]:
     yield from naming("skipped", "violated beyond the scope of unread history", beyond, "", "fails_assertion")
 
 
+def cut_short(result: Result) -> tuple[Caveat, ...]:
+    """The temporal properties that bounds exclude. If there is no other, they are an obstacle."""
+    names = result.not_checked if set(result.checked) - {DEADLOCK} else ()
+    return naming("skipped", "not checked in a bounded search", names)
+
+
 def never_taken(result: Result) -> tuple[Caveat, ...]:
     """The actions whose guards were never true."""
     idle = (name for name, count in result.coverage.items() if not count.enabled)
@@ -86,8 +92,6 @@ def extent(result: Result) -> Iterator[Caveat]:
 
 def unchecked(result: Result, protocol: Protocol) -> Iterator[Caveat]:
     """The rules and the kinds of properties that a `check` says nothing about."""
-    if set(result.checked) - {DEADLOCK}:
-        yield from naming("skipped", "not checked in a bounded search", result.not_checked)
     yield from unasked(protocol.ir, result.properties)
     ladder = Ladder.of(type(protocol))
     if result.untested_rules:

@@ -16,7 +16,7 @@ from functools import partial
 from typing import Any
 
 from model_check.behaviour.caveats import NOT_COVERED, Caveat
-from model_check.behaviour.gate import Grounds, caveats_of, no_step, objection
+from model_check.behaviour.gate import Grounds, caveats_of, objection
 from model_check.behaviour.redefined import redefinitions
 from model_check.behaviour.spec_caveats import class_caveats, removed_rules, unasked
 from model_check.behaviour.trace import scope_option
@@ -166,21 +166,19 @@ def grounds_of(protocol: type[Protocol], outcomes: Collection[Discharge], search
         checked=checked,
         skipped=tuple(name for name in asked if name not in shown),
         assumed=tuple(missing),
-        caveats=(*_obstacles(protocol, searched), *beyond_solvers(checked, temporal)),
+        caveats=(*_obstacles(protocol, searched), *beyond_solvers(checked, temporal), *searched.obstacles()),
     )
 
 
 def _obstacles(protocol: type[Protocol], searched: CrossCheck) -> Iterator[Caveat]:
     if not searched.states:
-        fix = "weaken the guards of `init`, or give the spec a `default_scope` that has one"
-        yield Caveat("never_reached", "no initial state was found in small scopes", (), fix, "not_green")
+        fix = "small scopes have none; weaken the guards of `init`, or give a `default_scope` that has one"
+        yield Caveat("never_reached", "no initial state was found", (), fix, "not_green")
     changed = redefinitions(protocol)
     if changed is not None and not changed.is_meant:
         spec, these = changed.spec.__name__, "these" if changed.names[1:] else "it"
         fix = f"rename {these}, or declare a variant: `class {protocol.ir.name}({spec}, variant=True)`"
         yield Caveat("replaced", f"not a proof of {spec}, whose members it replaces", changed.names, fix, "not_green")
-    if searched.is_stuck:
-        yield no_step()
 
 
 def extent_of(protocol: type[Protocol], selection: Selection = Selection()) -> Iterator[Caveat]:

@@ -52,7 +52,7 @@ def with_argument(guard):
         (with_map("not self.seen[self.tries + 1]"), 0),
         (with_argument("c > 0 and self.tries + c <= 2"), 1),
         (with_argument("c > 0 and self.tries + c <= 3"), 0),
-        (with_argument("self.tries + 100 == c"), 0),
+        (with_argument("self.tries + 100 == c"), 3),  # no step is possible at all
         ({"+ 1 <=": "+ 100 <="}, 1),
     ],
 )

@@ -107,6 +107,11 @@ class Rising(Protocol):
         self.level = Level(0)
 
     @action
+    def rest(self) -> None:
+        """A search without any step would be inconclusive."""
+        require(True)
+
+    @action
     def rise(self) -> None:
         """One level up."""
         self.level = self.level + 1
