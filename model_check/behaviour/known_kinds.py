@@ -13,7 +13,9 @@ from spec.language import ir
 STATEMENTS = frozenset(
     {ir.Require, ir.Let, ir.Store, ir.Insert, ir.Remove, ir.ForEach, ir.If, ir.Perform},
 )
-DOMAINS = frozenset({ir.SortDomain, ir.SetDomain, ir.IndexDomain, ir.QuorumDomain, ir.SubsetDomain})
+DOMAINS = frozenset(
+    {ir.SortDomain, ir.SetDomain, ir.IndexDomain, ir.QuorumDomain, ir.SubsetDomain, ir.TypeDomain},
+)
 _PROPERTIES = ("invariant", "action_property", "witness", "may_end", "constraint", *ir.TEMPORAL)
 
 

@@ -12,7 +12,7 @@ from spec.language.context import active
 from spec.language.errors import LeavesScope
 from spec.language.live.reading import until_read_again
 from spec.language.types import SetType
-from spec.language.values import Queues, SparseMap, Undefined
+from spec.language.values import Changeable, Queues, SparseMap, Undefined
 
 Change: TypeAlias = tuple[str, Any, Any]
 """A variable and its change: a set's member with ADDED, REMOVED or FOUND, a map's key with the old value, or WHOLE with the old value."""
@@ -100,6 +100,11 @@ class Cells(Queues, dict[Any, Any]):
             self.note((self.name, key, before))
             super().__setitem__(key, live(value))
 
+    def thawed(self) -> Map[Any, Any]:
+        """A copy whose changes nothing records."""
+        found: Map[Any, Any] = frozen(self)
+        return found.thawed()
+
 
 class SparseCells(Cells):
     """The entries of a `SparseMap`."""
@@ -114,7 +119,7 @@ class SparseCells(Cells):
         return self.default
 
 
-class Members(set[Any]):
+class Members(Changeable, set[Any]):
     """A set variable. It can find records by the values of some fields."""
 
     __slots__ = ("indices", "name", "note")
@@ -123,6 +128,10 @@ class Members(set[Any]):
         super().__init__(members)
         self.name, self.note = name, note
         self.indices: dict[tuple[str, ...], tuple[Callable[[Any], Any], dict[Any, set[Any]]]] = {}
+
+    def thawed(self) -> Members:
+        """A copy whose changes nothing records."""
+        return Members(self.name, lambda _: None, self)
 
     def where(self, fields: tuple[str, ...], values: Any) -> Collection[Any]:
         """The members whose fields have these values. `values` is a tuple, or a single value for a single field."""

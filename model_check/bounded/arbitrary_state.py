@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
 
 from model_check.bounded.circuit import FALSE, Literal
-from model_check.bounded.steps import Encoder
 from model_check.bounded.values import Element, Entries, Mask, Optional, Record, Slots, Table, Truth, Value, Variables
 from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType, closure
+
+if TYPE_CHECKING:
+    from model_check.bounded.steps import Encoder
 
 
 @dataclass

@@ -10,11 +10,12 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from model_check.behaviour.known_kinds import refuse_unknown_kinds
+from model_check.bounded.arbitrary_state import Arbitrary
 from model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Literal
 from model_check.bounded.expressions import Evaluator
 from model_check.bounded.values import MASK_LIMIT, Algebra, Domains, Element, Slots, Table, Value, Variables
 from spec.language import Protocol, Step, ir
-from spec.language.types import Type
+from spec.language.types import SetType, Type, closure
 
 
 class Executor(Evaluator):
@@ -172,6 +173,11 @@ class Encoder:
 
     def _choice(self, evaluator: Evaluator, parameter: ir.Binder, valid: list[Literal]) -> Choice:
         """A fresh choice among the elements of a parameter's domain."""
+        if isinstance(parameter.domain, ir.TypeDomain):
+            # Choose each entry of a map by itself. A literal for each map would be far too many.
+            sets = [part for part in closure([parameter.type]) if isinstance(part, SetType)]
+            slots = max((self.domains.count(part.of) for part in sets), default=0)
+            return Choice([TRUE], Arbitrary(self, slots, valid).value(parameter.type))
         candidates = [(belongs, v) for belongs, v in evaluator.domain(parameter.domain) if belongs != FALSE]
         literals, conditions = self.one_of(len(candidates))
         valid += conditions

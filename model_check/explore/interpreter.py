@@ -9,6 +9,7 @@ import itertools
 import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields, is_dataclass
+from functools import cached_property
 from typing import Any
 
 from model_check.behaviour.deadlock import is_deadlock
@@ -150,8 +151,12 @@ class RefinementMapping:
 
     def allows_initially(self, state: State) -> bool:
         """Whether the abstract state is an initial state of the abstract protocol."""
+        return self.image(state) in self._initial
+
+    @cached_property
+    def _initial(self) -> set[State]:
         with guarded(self.abstract, "init", None):
-            return self.image(state) in self.abstract.initial_states()
+            return set(self.abstract.initial_states())
 
     def allows(self, state: State, after: State) -> bool:
         """Whether a step is a step of the abstract protocol, or a stutter."""

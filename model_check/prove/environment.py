@@ -12,6 +12,7 @@ from model_check.prove.opaque import is_opaque
 from model_check.prove.sorts import FALSE, Universe, fold_if, fold_not, fold_or, forall, le, lt
 from model_check.prove.values import Related, Scalar, Value
 from spec.language import ir
+from spec.language.types import BOOL, SeqType, SetType, WindowType
 
 State: TypeAlias = Mapping[str, Callable[[tuple[z3.ExprRef, ...]], Value]]
 """For each variable, its value as a function of its keys."""
@@ -26,14 +27,21 @@ class Later:
 
 
 @dataclass(frozen=True)
+class Lookup:
+    """A map that `init` takes as a parameter. Only its entries are values."""
+
+    at: Callable[[tuple[z3.ExprRef, ...]], Value]
+
+
+@dataclass(frozen=True)
 class Frame:
     """The meaning of names in an expression: local names, the state, and the state after the step."""
 
-    names: Mapping[str, Value | Later]
+    names: Mapping[str, Value | Later | Lookup]
     state: State
     after: State | None = None
 
-    def bind(self, name: str, value: Value | Later) -> Frame:
+    def bind(self, name: str, value: Value | Later | Lookup) -> Frame:
         """A copy of the frame with one more name."""
         return replace(self, names={**self.names, name: value})
 
@@ -50,8 +58,14 @@ class Frame:
         return replace(self, names=names)
 
     def unfold(self, expr: ir.Expr) -> tuple[ir.Expr, Frame]:
-        """The expression that a call or a local name stands for, with its frame. Any other expression stands for itself."""
+        """The expression that a call or a local name stands for, with its frame.
+
+        `len(s) == 0` stands for the same test without a number. Any other expression stands for itself.
+        """
         match expr:
+            case ir.Compare() if test := ir.emptiness(expr):
+                filled = _has_member(test.size.of)
+                return ir.Not(type=BOOL, operand=filled) if test.if_empty else filled, self
             case ir.Call(helper=helper, arguments=arguments, primed=primed) if not is_opaque(helper):
                 return self.enter(helper, arguments, primed).unfold(helper.body)
             case ir.LetIn(name=name, value=value, body=body):
@@ -59,6 +73,16 @@ class Frame:
             case ir.Name(name=name) if isinstance(later := self.names[name], Later):
                 return later.frame.unfold(later.expr)
         return expr, self
+
+
+def _has_member(of: ir.Expr) -> ir.Expr:
+    """The condition that a set, a sequence or a window is not empty."""
+    if isinstance(of.type, SeqType | WindowType):
+        after, last = (ir.Bound(type=of.type.index, sequence=of, which=end) for end in ("after", "last"))
+        return ir.Compare(type=BOOL, operator="!=", left=after, right=last)
+    assert isinstance(of.type, SetType)
+    member, true = ir.Binder("member!", of.type.of, ir.SetDomain(of)), ir.Const(type=BOOL, value=True)
+    return ir.Quantifier(type=BOOL, operator="any", binders=(member,), body=true)
 
 
 @dataclass

@@ -14,7 +14,7 @@ import z3
 
 from model_check.prove.comparisons import Comparisons
 from model_check.prove.configurations import passes
-from model_check.prove.environment import Frame, Ground, Later, Naming
+from model_check.prove.environment import Frame, Ground, Later, Lookup, Naming
 from model_check.prove.extremes import FOUND, follows_in_ring, has_values, is_extreme, ring_step
 from model_check.prove.sorts import FALSE, Universe, exists, fold_and, fold_if, fold_not, fold_or, forall, is_interned, le, lt, same, signed
 from model_check.prove.values import (
@@ -114,7 +114,7 @@ class Formulas(Comparisons):
             case ir.Conditional(condition=condition, then=then, otherwise=otherwise):
                 test = self.exact(condition, frame, naming)
                 return fold_if(test, self.exact(then, frame, naming), self.exact(otherwise, frame, naming))
-            case ir.Name() | ir.Read() | ir.Field() | ir.At() | ir.Unwrap():
+            case ir.Name() | ir.Read() | ir.Entry() | ir.Field() | ir.At() | ir.Unwrap():
                 return self.value_as(Scalar, expr, frame, naming).term
             case ir.Compare(operator="<=", left=left, right=right) if isinstance(left.type, SetType):
                 return self._subset(self.value_as(Members, left, frame, naming), self.value_as(Members, right, frame, naming))
@@ -265,7 +265,15 @@ class Formulas(Comparisons):
             case ir.Name(name=name):
                 found = frame.names[name]
                 assert not isinstance(found, Later)
+                if isinstance(found, Lookup):
+                    self.refuse(expr, f"`{name}` as a whole map")
                 return found
+            case ir.Entry(map=whole, keys=keys):
+                named, where = frame.unfold(whole)
+                lookup = where.names[named.name] if isinstance(named, ir.Name) else None
+                if not isinstance(lookup, Lookup):
+                    self.refuse(expr, "an entry of a map that is no variable")
+                return lookup.at(tuple(self.term(key, frame, naming) for key in keys))
             case ir.Read(variable=variable, keys=keys, primed=primed):
                 state = frame.after if primed else frame.state
                 assert state is not None

@@ -46,6 +46,10 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
             _refuse("a map inside another type", variable.place)
         if any(isinstance(key, EnumType) for key in variable.keys):
             _refuse("an enumeration as the key of a map", variable.place)
+    for binder in protocol.init.parameters:
+        if any(isinstance(part, MapType) for part in closure([binder.type])[:-1]):
+            _refuse("a map inside another type", protocol.init.place)
+    _refuse_tables(protocol)
     proved = (p.body for p in protocol.safety_properties)
     mapped = (value for r in protocol.refinements for _, value in r.assignments)
     nodes = list(translated((protocol.init, *protocol.actions, *proved, *mapped)))
@@ -56,11 +60,15 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
             _refuse("the refinement of a protocol with switches or configurations", mapping.place)
         if any(map(_is_over_subsets, ir.walk_all((target.init, *target.actions)))):
             _refuse("the refinement of a protocol that chooses among all subsets", mapping.place)
+        if any(isinstance(binder.domain, ir.TypeDomain) for binder in target.init.parameters):
+            _refuse("the refinement of a protocol whose `init` takes a map or a record", mapping.place)
+        _refuse_tables(target)
     for node in nodes:
         if isinstance(node, ir.Expr) and any(map(_is_over_subsets, ir.children(node))):
             _refuse("`subsets`", node.place)
     in_rings = {id(number) for step in map(ring_step, nodes) if step for number in step.numbers}
-    nodes = [node for node in nodes if id(node) not in in_rings and not is_of_a_sort(node)]
+    uncounted = in_rings | {id(test.size) for test in map(ir.emptiness, nodes) if test}
+    nodes = [node for node in nodes if id(node) not in uncounted and not is_of_a_sort(node)]
     for node in nodes:
         if isinstance(node, ir.Shift) and ir.wraps_around(node):
             _refuse("a ring with other steps than `next_in_ring` and `previous_in_ring`", node.place)
@@ -69,6 +77,12 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
             _refuse(_COUNTING[type(node)], node.place)
         if isinstance(node, ir.Const) and isinstance(node.type, SortType) and node.value:
             _refuse(f"the number {node.value}", node.place)
+
+
+def _refuse_tables(protocol: ir.ProtocolIR) -> None:
+    for table in protocol.tables:
+        sort = next(key for key in table.keys if isinstance(key, SortType))
+        _refuse(f"{table.name} lists the elements of {sort}, so it", table.place)
 
 
 def _is_over_subsets(node: object) -> bool:

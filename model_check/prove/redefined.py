@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from spec.language import Protocol, ir
+from spec.language.live.reading import reading_of
 
 
 @dataclass(frozen=True)
@@ -54,4 +55,5 @@ def _helpers_and_claims(spec: ir.ProtocolIR) -> set[str]:
 def _is_fixed_value(spec: type[Protocol], name: str) -> bool:
     """Whether a name stands for a value such as `CAREFUL = True`."""
     is_setting = name.startswith("__") or hasattr(Protocol, name)
-    return not is_setting and isinstance(getattr(spec, name), int)
+    value = getattr(spec, name)
+    return not is_setting and (isinstance(value, int) or name in reading_of(spec).numbers)

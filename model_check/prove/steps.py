@@ -7,13 +7,14 @@ axioms. A path forks at `if`, at a local truth value and at `first`.
 from __future__ import annotations
 
 import functools
+import sys
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 
 import z3
 
 from model_check.prove.configurations import new_group
-from model_check.prove.environment import Frame, Ground, Later, Naming, State
+from model_check.prove.environment import Frame, Ground, Later, Lookup, Naming, State
 from model_check.prove.formulas import Formulas
 from model_check.prove.sort_ends import stays
 from model_check.prove.sorts import FALSE, TRUE, fold_and, fold_if, fold_not, fold_or, forall, le, same
@@ -21,7 +22,7 @@ from model_check.prove.values import Members, Optional, Record, Related, Scalar,
 from model_check.prove.values import replace as replace_term
 from spec.language import ir
 from spec.language.checks import accesses
-from spec.language.types import BOOL, OptionType, SetType, SortType
+from spec.language.types import BOOL, MapType, OptionType, SetType, SortType
 
 
 @dataclass(frozen=True)
@@ -49,7 +50,7 @@ class Path:
             self.ground.facts.append(formula)
         return [self]
 
-    def bind(self, name: str, value: Value | Later) -> Path:
+    def bind(self, name: str, value: Value | Later | Lookup) -> Path:
         """The path with one more name."""
         return replace(self, frame=self.frame.bind(name, value))
 
@@ -74,6 +75,9 @@ class Steps:
 
     def _choose(self, binder: ir.Binder, path: Path) -> Iterator[Path]:
         """A parameter as a constant of its domain, with one path for each shape that its value may have."""
+        if isinstance(binder.domain, ir.TypeDomain):
+            yield path.fork().bind(binder.name, self._any_value(binder))
+            return
         if isinstance(binder.domain, ir.SubsetDomain):
             group = new_group(self.universe, SetType(binder.domain.sort))
             yield replace(path.fork().bind(binder.name, group), parameters=(*path.parameters, (binder.name, group)))
@@ -81,6 +85,14 @@ class Steps:
         for _, within, value in self.formulas.range(binder.domain, binder.type, path.frame):
             new = replace(path.fork().bind(binder.name, value), parameters=(*path.parameters, (binder.name, value)))
             yield from new.assume(within(True, new.ground))
+
+    def _any_value(self, binder: ir.Binder) -> Value | Lookup:
+        """A parameter of `init` with any value of its type: functions about which nothing is known."""
+        signature, name, type_ = self.formulas.signature, f"init!{binder.name}", binder.type
+        if not isinstance(type_, MapType):
+            return signature.value(name, type_, (), ())
+        # These may lead upwards in the order of sorts, since no query of `init` assumes a lemma.
+        return Lookup(lambda keys: signature.value(name, type_.value, keys, (sys.maxsize,)))
 
     # --- Statements
 
@@ -159,7 +171,7 @@ class Steps:
         return path.assume(self.formulas.holds(condition, path.frame, truth, path.ground))
 
     def _argument(self, expr: ir.Expr, path: Path) -> Value | Later:
-        if isinstance(expr.type, SetType) or expr.type == BOOL:
+        if isinstance(expr.type, SetType | MapType) or expr.type == BOOL:
             return Later(expr, path.frame)
         naming = Naming(self.universe, path.ground)
         return self._settled(self.formulas.value(expr, path.frame, naming), naming)

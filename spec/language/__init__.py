@@ -28,10 +28,12 @@ Values are immutable. Records keep their hash, because a message is looked up fa
 
 Also in this folder:
 
-- `values.py`, `protocol.py`, `context.py`, `set_order.py`: what a spec means under CPython.
+- `values.py`, `protocol.py`, `choices.py`, `context.py`, `set_order.py`: what a spec means under CPython.
 - `live/`: finds the text of what Python would run, and compares the IR with the live class.
 - `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
 - `operators.py`, `arithmetic.py`, `expressions.py`: parse symbols such as `in`, symbols such as `+`, and calls such as `max`.
+- `fixed.py`, `tables.py`, `maps.py`, `enabling.py`: parse fixed values, maps and `enabled`. These
+  become comparisons and helpers, so no engine has a case for them.
 - `types.py`, `annotations.py`: types, and how they are written.
 - `environment.py`, `checks.py`: visible names, and checks beyond types.
 - `channels.py`, `captions.py`: faults of channels, and captions of actions.
@@ -41,6 +43,7 @@ Also in this folder:
 - `source.py`, `errors.py`: places and errors.
 """
 
+from spec.language.choices import enabled
 from spec.language.configurations import configuration
 from spec.language.context import Scope
 from spec.language.errors import IonianError, NotEnabled, ScopeError, SpecError
@@ -124,6 +127,7 @@ __all__ = [
     "action_property",
     "configuration",
     "constraint",
+    "enabled",
     "eventually",
     "eventually_always",
     "first",

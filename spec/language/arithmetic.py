@@ -65,7 +65,7 @@ class Arithmetic(Operators):
 
     def _UnaryOp(self, node: ast.UnaryOp, expected: Type | None) -> ir.Expr:
         if isinstance(node.op, ast.Not):
-            return ir.Not(type=BOOL, operand=self.parse(node.operand, BOOL))
+            return ir.Not(type=BOOL, operand=self.condition(node.operand))
         if not isinstance(node.op, ast.USub):
             self._refuse_arithmetic(node)
         zero = ir.Const(type=INT, value=0)
@@ -115,6 +115,8 @@ class Arithmetic(Operators):
             if not isinstance(sort, SortType):
                 self.source.error(argument, f"`len` cannot count `{sort}`", "write the len of a set, a sequence or a sort")
             return ir.SortSize(type=INT, of=sort)
+        if fixed := self.fixed.find(argument):
+            return self.fixed.size(fixed)
         of = self.value(argument)
         if not isinstance(of.type, (SetType, SeqType, WindowType)):
             self.source.error(argument, f"`{ast.unparse(argument)}` has type {of.type}, so it has no length", "write the len of a set, a sequence or a sort")

@@ -8,9 +8,11 @@ from typing import NoReturn
 
 from spec.language import ir, values
 from spec.language.annotations import type_of_class
-from spec.language.arithmetic import Arithmetic
+from spec.language.choices import enabled
 from spec.language.errors import nearest_or
-from spec.language.operators import in_sum, map_form
+from spec.language.fixed import NAMED_ELEMENTS
+from spec.language.maps import Maps
+from spec.language.operators import in_sum
 from spec.language.source import count
 from spec.language.types import (
     BOOL,
@@ -32,7 +34,7 @@ from spec.language.types import (
 _FIRST = "write first(i for i in log.indices() if condition)"
 
 
-class ExpressionParser(Arithmetic):
+class ExpressionParser(Maps):
     """Turns the expressions of one definition into IR."""
 
     def _Call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
@@ -49,6 +51,11 @@ class ExpressionParser(Arithmetic):
             return self._len(node)
         if function is int:
             return self._int(node)
+        if function is bool:
+            (tested,) = self._plain_arguments(node, 1, "a set or a sequence", "bool(self.votes)")
+            return self.condition(tested)
+        if function is enabled:
+            return self._enabled(node)
         if function is sum:
             return self._sum(node, self._generator(node))
         if function in (values.next_in_ring, values.previous_in_ring):
@@ -77,7 +84,7 @@ class ExpressionParser(Arithmetic):
             "next": "to choose an element, make it a parameter of the action: `x: Node`, with require(x in self.s)",
             "sorted": "a set has no order; use first(...), all(...) or any(...)",
         }
-        called, known = ast.unparse(node.func), ("all", "any", "min", "max", "len", "sum", "first", "is_quorum", "is_majority", "in_force")
+        called, known = ast.unparse(node.func), ("all", "any", "min", "max", "len", "sum", "first", "is_quorum", "is_majority", "in_force", "enabled")
         instead = nearest_or(called, known, f"call a method of the protocol, or {', '.join(known)}")
         self.source.error(node, f"a spec cannot call `{called}`", fixes.get(called, instead))
 
@@ -109,16 +116,59 @@ class ExpressionParser(Arithmetic):
         generator = self._generator(node)
         with self.env.inner():
             binders = self.binders(generator.generators)
-            body = self.parse(generator.elt, BOOL)
-        return ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body)
+            body = self.condition(generator.elt)
+            found = ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body)
+            if ir.may_leave_scope(found):
+                self._refuse_fixed_order(generator, "a sum in it may leave the scope", object)
+        return found
+
+    def _refuse_fixed_order(self, generator: ast.GeneratorExp, reason: str, kind: type) -> None:
+        """Refuse to go through a fixed value where the order matters. Python's is not ascending."""
+        for loop in generator.generators:
+            if (fixed := self.fixed.find(loop.iter)) and fixed.has(kind):
+                found = f"the result depends on the order of `{fixed.name}`, because {reason}"
+                instead = f"go through the sort, with `if {ast.unparse(loop.target)} in {ast.unparse(loop.iter)}`"
+                self.source.error(loop.iter, found, instead)
+
+    def _enabled(self, node: ast.Call) -> ir.Expr:
+        match node:
+            case ast.Call(
+                args=[ast.Attribute(value=ast.Name(id=owner)) as method, *given], keywords=[]
+            ) if owner in self.env.states and owner not in self.env.locals:
+                action = self.definitions.asked_action(self.source, method)
+            case _:
+                instead = "write enabled(self.vote) or enabled(self.vote, n)"
+                self.source.error(node, "`enabled` takes an action, and then its arguments", instead)
+        if action is None:
+            return self._dropped(given)
+        if len(given) > len(action.parameters):
+            found = f"`{action.name}` has {count(len(action.parameters), 'parameter')}"
+            self.source.error(node, f"{found}, got {count(len(given), 'argument')}", "remove some")
+        helper = self.definitions.enabled(action, len(given), self.source.place(node))
+        typed = zip(given, helper.parameters, strict=True)
+        arguments = tuple(self.kept(argument, type_) for argument, (_, type_) in typed)
+        return ir.Call(type=BOOL, helper=helper, arguments=arguments, primed=self.env.states[owner])
+
+    def _dropped(self, arguments: list[ast.expr]) -> ir.Expr:
+        """An action that a variant has dropped is never enabled. Python evaluates its arguments."""
+        found: ir.Expr = ir.Const(type=BOOL, value=False)
+        for value in map(self.parse, reversed(arguments)):
+            if ir.may_lack_value(value) or ir.may_leave_scope(value):
+                found = ir.LetIn(type=BOOL, name=self.env.unique("given"), value=value, body=found)
+        return found
 
     def _first(self, node: ast.Call) -> ir.Expr:
         generator = self._generator(node)
         with self.env.inner():
             (binder, *more) = self.binders(generator.generators)
             same = isinstance(generator.elt, ast.Name) and self.env.locals.get(generator.elt.id, ("",))[0] == binder.name
-        if more or not same or not is_ordered(binder.type) or binder.name in self.env.entries:
-            self.source.error(node, "`first` finds the least element of an ordered sort, and nothing else", _FIRST)
+            self._refuse_fixed_order(generator, "`first` takes a list as it is", list)
+        has_order = is_ordered(binder.type) or isinstance(binder.type, EnumType)
+        if more or not same or not has_order or binder.name in self.env.entries:
+            found = "`first` finds the least element of an ordered sort or an enumeration"
+            self.source.error(node, f"{found}, and nothing else", _FIRST)
+        if isinstance(binder.type, EnumType):
+            return _first_member(binder, binder.type)
         return ir.First(type=OptionType(binder.type), binder=binder)
 
     def _extremum(self, node: ast.Call, operator: str) -> ir.Expr:
@@ -153,40 +203,13 @@ class ExpressionParser(Arithmetic):
             domain, of = self.domain(node.args[0])
             each = ir.Name(type=of, name=self.env.unique("each"))
             return ir.SetComprehension(type=SetType(of), element=each, binders=(ir.Binder(each.name, of, domain),))
+        if (fixed := self.fixed.find(node.args[0])) and fixed.default is None:
+            return self.fixed.as_set(fixed, expected)
         found = self.parse(node.args[0], expected if isinstance(expected, SetType) else None)
         if not isinstance(found.type, SetType):
             text = ast.unparse(node.args[0])
             self.source.error(node, f"`Set` takes a set, got `{text}` of type {found.type}", f"write Set({{{text}}})")
         return found
-
-    def _map_call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
-        if len(node.args) != 1 or not isinstance(node.args[0], ast.DictComp):
-            self.source.error(node, "`Map` needs a `for` over each key's sort inside", f"write {map_form(expected)}")
-        comprehension = node.args[0]
-        wanted = expected.value if isinstance(expected, MapType) else None
-        with self.env.inner():
-            binders = self.binders(comprehension.generators)
-            value = self.kept(comprehension.value, wanted)
-            keys = comprehension.key.elts if isinstance(comprehension.key, ast.Tuple) else [comprehension.key]
-            names = [self.env.locals.get(k.id, ("", None))[0] if isinstance(k, ast.Name) else "" for k in keys]
-        total = all(isinstance(b.domain, ir.SortDomain) and not b.filters for b in binders)
-        if names != [b.name for b in binders] or not total:
-            self.source.error(node, "a map needs a value for every element of its key's sort", f"write {map_form(expected)}, without `if`")
-        type_ = MapType(tuple(b.type for b in binders), value.type)  # type: ignore[misc]  # sort domains checked above
-        return ir.MapComprehension(type=type_, binders=binders, value=value)
-
-    def _filled_map(self, node: ast.Call, expected: Type | None) -> ir.Expr:
-        form = "Map.filled((Term, Index), value)"
-        sorts, given = self._plain_arguments(node, 2, "the sorts of the keys, and a value", form)
-        binders = []
-        for sort in sorts.elts if isinstance(sorts, ast.Tuple) else ():
-            domain, of = self.domain(sort)
-            binders.append(ir.Binder(self.env.unique("key"), of, domain))
-        keys = tuple(b.type for b in binders if isinstance(b.type, SortType) and isinstance(b.domain, ir.SortDomain))
-        if not keys or len(keys) < len(binders):
-            self.source.error(sorts, f"`{ast.unparse(sorts)}` is not a tuple of sorts", f"write {form}")
-        value = self.kept(given, expected.value if isinstance(expected, MapType) else None)
-        return ir.MapComprehension(type=MapType(keys, value.type), binders=tuple(binders), value=value)
 
     def _construct(self, node: ast.Call, cls: type) -> ir.Expr:
         type_ = type_of_class(self.source, node, cls)
@@ -197,7 +220,8 @@ class ExpressionParser(Arithmetic):
             self.source.error(node, f"`{ast.unparse(node)}` does not name a member of {type_}", f"write {type_}.{type_.members[0]}")
         if not (isinstance(type_, SortType) and type_.ordered):
             found = f"a spec cannot name the element `{ast.unparse(node)}`"
-            self.source.error(node, found, f"the elements of {type_} are interchangeable: use a parameter or a variable")
+            instead = f"the elements of {type_} are interchangeable: use a parameter or a variable"
+            self.source.error(node, found, f"{instead}; {NAMED_ELEMENTS.format(type_)}")
         (argument,) = self._plain_arguments(node, 1, "one number", f"{type_}(0)")
         number = self.written_number(argument)
         if number is None and isinstance(constant := self.parse(argument), ir.Constant) and constant.type == INT:
@@ -234,6 +258,9 @@ class ExpressionParser(Arithmetic):
                 self.source.error(node, "this empty sequence does not say what it holds", "assign it to a variable or a record's field, whose type says it")
         if func.attr in ("send", "receive") and isinstance(owner, ast.Subscript) and are_channels(self.parse(owner.value).type):
             owner = owner.value
+        if (fixed := self.fixed.find(owner)) and fixed.has(dict, values.Map):
+            instead = f"write {fixed.name}[key]; a dictionary also has `in`, `for` and .get(key, default)"
+            self.source.error(node, f"a spec cannot call `.{func.attr}(...)` of a table", instead)
         sequence = self.value(owner)
         if isinstance(sequence.type, SeqType):
             return self._sequence_operation(node, func.attr, sequence, sequence.type)
@@ -286,3 +313,19 @@ class ExpressionParser(Arithmetic):
             form = f"{ast.unparse(node.func)}({', '.join(n for n, _ in parameters)})"
             self.source.error(node, f"`{name}` takes {count(len(parameters), 'argument')} by position, got {given}", f"write {form}")
         return tuple(self.kept(a, t) for a, (_, t) in zip(node.args, parameters, strict=True))
+
+
+def _first_member(binder: ir.Binder, type_: EnumType) -> ir.Expr:
+    """`first` of an enumeration tries its members in turn. They have no order in an export."""
+    option, name = OptionType(type_), ir.Name(type=type_, name=binder.name)
+    tests = list(binder.filters) or [ir.Const(type=BOOL, value=True)]
+    if isinstance(binder.domain, ir.SetDomain):
+        tests.insert(0, ir.Member(type=BOOL, element=name, set=binder.domain.set))
+    passes = ir.Junction(type=BOOL, operator="and", operands=tuple(tests))
+    found: ir.Expr = ir.Const(type=option, value=None)
+    for number in reversed(range(len(type_.members))):
+        member = ir.Const(type=type_, value=number)
+        test = ir.LetIn(type=BOOL, name=binder.name, value=member, body=passes)
+        some = ir.Some(type=option, value=member)
+        found = ir.Conditional(type=option, condition=test, then=some, otherwise=found)
+    return found

@@ -17,15 +17,18 @@ from spec.language.captions import read_caption
 from spec.language.channels import add_faults
 from spec.language.checks import check_protocol
 from spec.language.dropping import drop_switches, dropped_actions
+from spec.language.enabling import Enabling
 from spec.language.environment import Environment
 from spec.language.errors import SpecError, nearest_or
 from spec.language.live.functions import Definition, read_function
 from spec.language.live.marks import KINDS, PROPERTY_KINDS
 from spec.language.live.members import Declaration, Members, refuse_decorator
 from spec.language.live.reading import Reading
+from spec.language.live.snapshots import Snapshot, is_fixed
+from spec.language.operators import map_form
 from spec.language.source import Source, class_text, docstring, without_docstring
 from spec.language.statements import BodyParser
-from spec.language.types import BOOL, EnumType, SetType, SortType, Type, closure
+from spec.language.types import BOOL, EnumType, MapType, RecordType, SetType, SortType, Type, WindowType, closure
 from spec.language.values import rule_id
 
 _EXTENSION = "after super(), an action may only set history variables and variables of its own class"
@@ -48,13 +51,21 @@ class Definitions:
         self.methods = members.methods
         self.functions: dict[FunctionType, Definition] = {}
         """The helpers outside the class."""
-        self.numbers: dict[str, int] = {}
+        self.numbers: dict[str, object] = {}
         self.rules: dict[str, str] = {}
         self.named_elements: list[ir.Const | ir.Constant] = []
+        self.tables: list[ir.Table] = []
+        self.snapshots: dict[int, Snapshot] = {}
+        self.shared_maps: dict[ir.Place, str] = {}
+        """The assignments that give a variable a map without a copy, each with the map's name."""
         self.errors: list[SpecError] = []
         """What the language refuses. The parser goes on behind it where this cannot lead to further errors."""
         self._parsed: dict[Definition, ir.Helper | ir.Procedure] = {}
         self._open: list[Definition] = []
+        self._generated: dict[ir.Helper, ir.Helper] = {}
+        self._actions: dict[Definition, ir.Action] = {}
+        self.enabling: set[str] = set()
+        """The names of the helpers that stand for `enabled`."""
 
     @contextmanager
     def noting(self) -> Iterator[None]:
@@ -77,15 +88,64 @@ class Definitions:
         self.named_elements += [found] if number else []
         return found
 
-    def number(self, name: str) -> int | None:
-        """The value of `self.LIMIT`, where the class has `LIMIT = 3` or `LIMIT = True`."""
+    def attribute(self, name: str) -> object:
+        """The value of `self.LIMIT`, where the class has `LIMIT = 3` or another fixed value."""
         if name in self.variables or name in self.constants:
             return None
         value = inspect.getattr_static(self.members.cls, name, None)
-        if not isinstance(value, int) or type(value) not in (int, bool):
+        is_own = is_fixed(value) and not hasattr(self.members.base, name)
+        if not is_own and type(value) not in (int, bool):
             return None
         self.numbers[name] = value
         return value
+
+    def note_fixed(self, value: object) -> None:
+        """Remember the content of a fixed value, so that a later change is noticed."""
+        if id(value) not in self.snapshots:
+            self.snapshots[id(value)] = Snapshot.of(value)
+
+    def generated(self, helper: ir.Helper) -> ir.Helper:
+        """A helper that the parser has made, under a name that no other helper has."""
+        if helper not in self._generated:
+            self._generated[helper] = replace(helper, name=self._free_name(helper.name))
+        return self._generated[helper]
+
+    def _free_name(self, name: str) -> str:
+        taken = {*self.methods, *(other.tree.name for other in self.functions.values())}
+        taken |= {other.name for other in self._generated.values()}
+        while name in taken:
+            name += "_"
+        return name
+
+    def action(self, method: Definition) -> ir.Action:
+        """An action. It is parsed only once, although `enabled` may ask for it earlier."""
+        if method not in self._actions:
+            self._open.append(method)
+            try:
+                self._actions[method] = _action(self, method)
+            finally:
+                self._open.pop()
+        return self._actions[method]
+
+    def asked_action(self, source: Source, node: ast.Attribute) -> ir.Action | None:
+        """The action in `enabled(self.act)`. None if a variant has dropped it."""
+        method = self.methods.get(node.attr)
+        if method is None or method.kind != "action":
+            actions = [name for name, known in self.methods.items() if known.kind == "action"]
+            instead = nearest_or(node.attr, actions, "name a method that is marked @action")
+            source.error(node, f"`{node.attr}` is not an action", instead)
+        if node.attr in dropped_actions(self.members.cls, self.methods):
+            return None
+        if method in self._open:
+            instead = "write the guard that you mean as a method, and call that"
+            source.error(node, f"`{node.attr}` depends on whether it is enabled itself", instead)
+        return self.action(method)
+
+    def enabled(self, action: ir.Action, given: int, place: ir.Place) -> ir.Helper:
+        """The helper that says whether an action is enabled, for so many given arguments."""
+        helper = Enabling(action, self.variables, self.generated, place).helper(given)
+        self.enabling.add(helper.name)
+        return helper
 
     def method(self, source: Source, node: ast.AST, name: str) -> ir.Helper | ir.Procedure:
         """The helper or procedure of that name."""
@@ -103,10 +163,7 @@ class Definitions:
     def function(self, function: FunctionType) -> ir.Helper | ir.Procedure:
         """The helper that a function outside the class defines. It gets a name that no other helper has."""
         if function not in self.functions:
-            name, taken = function.__name__, {*self.methods, *(other.tree.name for other in self.functions.values())}
-            while name in taken:
-                name += "_"
-            self.functions[function] = read_function(function, name)
+            self.functions[function] = read_function(function, self._free_name(function.__name__))
         return self._helper(self.functions[function], method=False)
 
     def unused(self) -> set[str]:
@@ -205,7 +262,8 @@ def read_protocol(cls: type, base: type) -> Reading:
     unused = definitions.unused()
     methods = {name: method for name, method in definitions.methods.items() if name not in unused}
     functions = list(definitions.functions.values())
-    return Reading(whole, found, methods, functions, definitions.numbers, types)
+    snapshots = tuple(definitions.snapshots.values())
+    return Reading(whole, found, methods, functions, definitions.numbers, types, snapshots)
 
 
 def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
@@ -217,6 +275,7 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
                 raise definitions.errors[0]
             source.error(tree, f"{cls.__name__} has no initial state", "add a method `def init(self) -> None` that sets every variable")
         init = _action(definitions, definitions.methods["init"])
+        _check_init(definitions, init)
     actions, properties, refinements = [], [], []
     lane: tuple[str, SortType] | None = None
     dropped = dropped_actions(cls, definitions.methods)
@@ -229,7 +288,7 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
                     if kind != "lemma":
                         raise method.place.error(f"only a lemma can be dropped; remove `{name}` from `dropped_lemmas`")
                 case "action":
-                    actions.append(_action(definitions, method))
+                    actions.append(definitions.action(method))
                 case "lane":
                     lane = name, _lane_sort(method.source, method.tree)
                 case "refines":
@@ -261,6 +320,7 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
         refinements=tuple(refinements),
         rules=tuple(definitions.rules.items()),
         named_elements=tuple(definitions.named_elements),
+        tables=tuple(definitions.tables),
         lane=lane,
         place=source.place(tree),
     )
@@ -330,17 +390,64 @@ def _action(definitions: Definitions, method: Definition) -> ir.Action:
     parameters: list[ir.Binder] = []
     for (_, node), name, (type_, domain) in zip(annotated, names, types, strict=True):
         chosen = domain or _membership_domain(body, name, [p.name for p in parameters])
+        if chosen is None and method.kind == "init":
+            chosen = _any_value(source, node, name, type_)
         if chosen is None:
             if definitions.errors[errors:]:
                 # The refused line may be the guard that gives the parameter its values.
                 raise definitions.errors[errors]
-            source.error(
-                node,
-                f"the parameter `{name}: {type_}` would go through every possible {type_}",
-                f"start the action with require({name} in self.x), where x is a set of them",
-            )
+            found = f"the parameter `{name}: {type_}` would go through every possible {type_}"
+            source.error(node, found, _instead_of_parameter(name, type_, body))
         parameters.append(ir.Binder(name, type_, chosen))
+    _check_shared_maps(definitions, body)
     return ir.Action(tree.name, tuple(parameters), tuple(body), docstring(tree), source.place(tree), _caption(method))
+
+
+def _any_value(source: Source, node: ast.expr, name: str, type_: Type) -> ir.Domain:
+    """The domain of a parameter of `init` that is a map, a record or another composed value."""
+    for part in closure([type_]):
+        is_wide_set = isinstance(part, SetType) and len(closure([part.of])) > 1
+        if is_wide_set or isinstance(part, WindowType):
+            found = f"the parameter `{name}: {type_}` would go through every possible {part}"
+            source.error(node, found, "choose its parts as parameters, and build it from them")
+    return ir.TypeDomain(type_)
+
+
+def _instead_of_parameter(name: str, type_: Type, body: list[ir.Statement]) -> str:
+    """What to write instead of a parameter of an action that has too many values."""
+    if isinstance(type_, MapType):
+        return "only `init` can choose a whole map; let an action choose one key and its value"
+    if isinstance(type_, RecordType) and _is_tested_by_helper(name, body):
+        fields = ", ".join(f"{field}: {of}" for field, of in type_.fields)
+        made = f"{type_}({', '.join(field for field, _ in type_.fields)})"
+        return f"take its fields as parameters ({fields}), and begin with {name} = {made}"
+    return f"start the action with require({name} in self.x), where x is a set of them"
+
+
+def _is_tested_by_helper(name: str, body: list[ir.Statement]) -> bool:
+    """Whether an action begins with a guard such as `require(e in EDGES)`."""
+    match body:
+        case [ir.Require(condition=ir.Call(arguments=[ir.Name(name=tested), *_])), *_]:
+            return tested == name
+    return False
+
+
+def _check_shared_maps(definitions: Definitions, body: list[ir.Statement]) -> None:
+    """Refuse a change of an entry after `self.x = c`: under CPython, it would also change c."""
+    writes = [s for s in ir.walk_all(tuple(body)) if isinstance(s, ir.Store | ir.Insert | ir.Remove)]
+    changed = {statement.variable for statement in writes if statement.keys}
+    for statement in writes:
+        name = definitions.shared_maps.get(statement.place)
+        if name and statement.variable in changed:
+            copy_ = map_form(definitions.variables[statement.variable].type, name)
+            found = f"this step also changes an entry of `{statement.variable}`"
+            raise statement.place.error(f"{found}, so it needs a copy of `{name}`; write {copy_}")
+
+
+def _check_init(definitions: Definitions, init: ir.Action) -> None:
+    for item in ir.walk(init):
+        if isinstance(item, ir.Call) and item.helper.name in definitions.enabling:
+            raise item.place.error("`init` has no state yet, so it cannot use `enabled`; remove it")
 
 
 def _caption(method: Definition) -> str:
@@ -454,7 +561,7 @@ def _property(definitions: Definitions, method: Definition) -> ir.Property:
     if tree.returns is not None and ast.unparse(tree.returns) != "bool":
         source.error(tree.returns, f"{called} returns {ast.unparse(tree.returns)}", "a property is true or false: write `-> bool`")
     env = Environment({name: i == 1 for i, name in enumerate(names)}, in_action=False)
-    body = BodyParser(source, definitions, env).value_body(tree.body, BOOL, tree)
+    body = BodyParser(source, definitions, env).value_body(tree.body, BOOL, tree, is_tested=True)
     topic = _topic(method) if kind == "lemma" else ""
     uses = method.mark.uses if method.mark else ()
     if not isinstance(uses, tuple) or not all(isinstance(name, str) for name in uses):
@@ -477,7 +584,7 @@ def _temporal(definitions: Definitions, source: Source, tree: ast.FunctionDef, k
 
     def condition(statements: list[ast.stmt]) -> ir.Expr:
         with env.inner():
-            return BodyParser(source, definitions, env).value_body(statements, BOOL, tree)
+            return BodyParser(source, definitions, env).value_body(statements, BOOL, tree, is_tested=True)
 
     premise = condition(_side(source, tree, 0)) if kind == "leads_to" else None
     body = condition(tree.body if premise is None else _side(source, tree, 1))

@@ -14,6 +14,7 @@ from types import FunctionType
 from typing import Any, ClassVar, Self, TypeVar, cast, overload
 
 from spec.language import ir as tree
+from spec.language.choices import initial_choices, values_in
 from spec.language.context import Context, QuorumSystem, Scope, activate, active
 from spec.language.errors import NotEnabled, ScopeError, SpecError, did_you_mean, running_line, short_path
 from spec.language.ladder import Rung
@@ -24,8 +25,9 @@ from spec.language.parser import read_protocol
 from spec.language.set_order import AscendingSet, ascending, order_matters
 from spec.language.source import class_text
 from spec.language.switches import with_switches
+from spec.language.tables import missing_key
 from spec.language.types import SortType, elements_of
-from spec.language.values import ChannelSlot, Map, Seq, quorums, rule_id, show, sort_key, subsets
+from spec.language.values import ChannelSlot, Map, Seq, rule_id, show, sort_key
 from spec.quorums import majorities
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -307,8 +309,9 @@ class Protocol:
             number = given.sizes[element.name] if isinstance(element, tree.Constant) else element.value
             assert isinstance(number, int)
             name, least = sort_option(element.type.name), number + 1 - element.type.cls.beyond
-            if given.sizes[name] < least:
+            if given.sizes.get(name, least) < least:
                 raise ScopeError(f"{short_path(str(element.place))}: {element.type}({number}) lies outside the scope; write {name}={least} or more")
+        _check_tables(cls.ir, given)
         return Scope(**{name: given.sizes[name] for name in names}, **{name: 1 for name in switches if switches[name]})
 
     @classmethod
@@ -353,9 +356,9 @@ class Protocol:
     def initial_states(self) -> list[State]:
         """All initial states, in the order of init's parameters."""
         found = []
-        for step in self.choices(self.ir.init, State((), ())):
+        for arguments in initial_choices(self.ir.init, self.context):
             with suppress(NotEnabled):
-                found.append(self.initial_state(*(value for _, value in step.arguments)))
+                found.append(self.initial_state(*arguments))
         return list(dict.fromkeys(found))
 
     def initial_state(self, *arguments: Any) -> State:
@@ -410,28 +413,11 @@ class Protocol:
                 yield Step(act.name, chosen)
                 return
             binder = act.parameters[len(chosen)]
-            for value in only[binder.name] if only and binder.name in only else self._domain(binder.domain, state, dict(chosen)):
+            for value in only[binder.name] if only and binder.name in only else values_in(binder.domain, state, dict(chosen)):
                 yield from extend((*chosen, (binder.name, value)))
 
         activate(self.context)
         return list(extend(()))
-
-    def _domain(self, domain: tree.Domain, state: State, chosen: dict[str, Any]) -> list[Any]:
-        match domain:
-            case tree.SortDomain(type=type_):
-                return elements_of(type_, self.context.sizes)
-            case tree.QuorumDomain(sort=sort):
-                return quorums(sort.cls)
-            case tree.SubsetDomain(sort=sort):
-                return subsets(sort.cls)
-            case tree.SetDomain(set=tree.Read(variable=variable, keys=keys)):
-                held = state[variable]
-                if keys:
-                    key = tuple(chosen[k.name] for k in keys if isinstance(k, tree.Name))
-                    held = held[key if len(key) > 1 else key[0]]
-                return sorted(ascending(held) if self.context.set_class is AscendingSet else held, key=sort_key)
-            case _:
-                raise AssertionError(domain)
 
     def holds(self, prop: tree.Property, state: State, after: State | None = None) -> bool:
         """The value of a property in a state (of a step where it is one of steps)."""
@@ -487,6 +473,17 @@ def _read(cls: type[Protocol]) -> None:
     cls.ir, cls.syntax_tree = reading.ir, class_text(cls).tree
     reading.members = members_of(cls)
     type.__setattr__(cls, "__reading__", reading)
+
+
+def _check_tables(protocol: tree.ProtocolIR, scope: Scope) -> None:
+    """Raise ScopeError if a fixed table or a literal map lacks a key of the scope."""
+    sizes: dict[type, int] = {s.cls: scope.sizes[sort_option(s.name)] for s in protocol.sorts}
+    for table in protocol.tables:
+        sorts = [key for key in table.keys if isinstance(key, SortType)]
+        if all(sort.cls in sizes for sort in sorts) and (key := missing_key(table, sizes)):
+            given = dict.fromkeys(f"{sort_option(sort.name)}={sizes[sort.cls]}" for sort in sorts)
+            found = f"{short_path(str(table.place))}: {table.name} has no entry for {key}"
+            raise ScopeError(f"{found}; add one, or choose a smaller scope than {', '.join(given)}")
 
 
 def _check_quorum_sorts(protocol: Protocol) -> None:

@@ -10,6 +10,7 @@ from typing import NoReturn
 from spec.language import ir, values
 from spec.language.arithmetic import SET_OPERATORS
 from spec.language.checks import accesses, order_dependent
+from spec.language.choices import enabled
 from spec.language.errors import SpecError, nearest_or
 from spec.language.expressions import ExpressionParser
 from spec.language.narrowing import Known, after, shown, unless_read
@@ -53,7 +54,7 @@ class BodyParser(ExpressionParser):
     def _condition(self, node: ast.expr) -> ir.Expr:
         """The condition of an `if`. If it is refused, the branches are still read for their errors."""
         with self._noting(node):
-            return self.parse(node, BOOL)
+            return self.condition(node)
         return ir.Const(type=BOOL, value=True)  # type: ignore[unreachable]  # after a noted error
 
     def _statement(self, node: ast.stmt) -> list[ir.Statement]:
@@ -155,13 +156,15 @@ class BodyParser(ExpressionParser):
         if len(call.args) != 1 or len(call.keywords) > (rule is not None):
             self.source.error(call, "`require` takes one condition", 'write require(condition), or require(condition, rule="vote once per term")')
         name = self.definitions.rule(self.source, rule) if rule is not None else ""
-        return ir.Require(condition=self.parse(call.args[0], BOOL), rule=name, place=self.source.place(call))
+        return ir.Require(condition=self.condition(call.args[0]), rule=name, place=self.source.place(call))
 
     def _let(self, node: ast.stmt, name: str, value: ir.Expr) -> ir.Statement:
         if name in self.env.locals:
             self.source.error(node, f"`{name}` already has a value, which cannot change", "choose another name")
         # A script may define any name below the class.
         in_file = name in self.source.names and "__reading__" not in vars(self.definitions.members.cls)
+        # `from ionian import *` must not take this name from a spec that has used it before.
+        in_file = in_file and self.source.names[name] is not enabled
         if name in self.env.states or in_file or name in _CALLED_BY_NAME:
             self.source.error(node, f"`{name}` already means something else in this file or in Python", "choose another name")
         if isinstance(value.type, NoneType) or (isinstance(value.type, SetType) and isinstance(value.type.of, NoneType)):
@@ -201,11 +204,23 @@ class BodyParser(ExpressionParser):
     def _store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
         variable, keys, type_ = self._target(target)
         found = self.kept(value, type_)
+        if isinstance(type_, MapType) and not keys and (isinstance(value, ast.Name) or self.fixed.find(value)):
+            self.definitions.shared_maps[self.source.place(target)] = ast.unparse(value)
+            found = self._entry_by_entry(found, type_)
         if isinstance(type_, MapType) and not keys and not isinstance(found, ir.MapComprehension):
             # Under CPython the variable would share the map with another value.
             text = ast.unparse(value)
             self.source.error(value, f"`{text}` is a whole map, which an action must copy entry by entry", f"write {map_form(type_, text)}")
         return ir.Store(variable=variable, keys=keys, value=found, place=self.source.place(target))
+
+    def _entry_by_entry(self, whole: ir.Expr, type_: MapType) -> ir.Expr:
+        """A map in the only form that engines assign to a variable."""
+        if isinstance(whole, ir.MapComprehension):
+            return whole
+        binders = self.key_binders(type_)
+        keys = tuple(ir.Name(type=binder.type, name=binder.name) for binder in binders)
+        entry = ir.Entry(type=type_.value, map=whole, keys=keys, place=whole.place)
+        return ir.MapComprehension(type=type_, binders=binders, value=entry, place=whole.place)
 
     def _augmented(self, node: ast.AugAssign) -> list[ir.Statement]:
         place = self.source.place(node)
@@ -255,8 +270,13 @@ class BodyParser(ExpressionParser):
             self.source.error(node, f"the result of this `for` would depend on its order, because of `{met}`", instead)
         return ir.ForEach(binder=binder, body=body, place=self.source.place(node))
 
-    def value_body(self, nodes: list[ast.stmt], expected: Type | None, whole: ast.AST) -> ir.Expr:
-        """The body of a helper or property: local definitions, `if ...: return`, and a final `return`."""
+    def value_body(
+        self, nodes: list[ast.stmt], expected: Type | None, whole: ast.AST, is_tested: bool = False
+    ) -> ir.Expr:
+        """The body of a helper or property: local definitions, `if ...: return`, and a final `return`.
+
+        The result of a property `is_tested`, like the condition of an `if`.
+        """
         nodes = without_docstring(nodes)
         if not nodes:
             self.source.error(whole, "a method that returns a value must end with `return` in every branch", "add `return ...`")
@@ -265,10 +285,10 @@ class BodyParser(ExpressionParser):
             case ast.Return(value=ast.expr() as value):
                 if rest:
                     self.source.error(rest[0], "this line comes after `return` and never runs", "remove it")
-                return self.kept(value, expected)
+                return self.condition(value) if is_tested else self.kept(value, expected)
             case ast.Assign(targets=[ast.Name()]):
                 named = self.statements([node])
-                body = self.value_body(rest, expected, whole)
+                body = self.value_body(rest, expected, whole, is_tested)
                 for let in named:
                     assert isinstance(let, ir.Let)
                     body = ir.LetIn(type=body.type, name=let.name, value=let.value, body=body, place=let.place)
@@ -276,9 +296,9 @@ class BodyParser(ExpressionParser):
             case ast.If(test=test, body=body_nodes, orelse=orelse):
                 condition = self._condition(test)
                 with self.env.inner(shown(condition, True)):
-                    then = self.value_body(body_nodes, expected, node)
+                    then = self.value_body(body_nodes, expected, node, is_tested)
                 with self.env.inner(shown(condition, False)):
-                    otherwise = self.value_body(orelse or rest, expected or then.type, whole)
+                    otherwise = self.value_body(orelse or rest, expected or then.type, whole, is_tested)
                 return ir.Conditional(type=then.type, condition=condition, then=then, otherwise=otherwise, place=self.source.place(node))
             case _:
                 self.source.error(

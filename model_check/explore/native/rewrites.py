@@ -73,6 +73,31 @@ def as_quorum_test(e: ir.Quantifier) -> ir.IsQuorum | None:
     return None
 
 
+def has_member(members: ir.Expr, name: str, *tests: ir.Expr) -> ir.Expr:
+    """The condition that a set has a member, called `name`, that passes some tests.
+
+    It visits the variables and sorts from which the set is made, and never builds the set.
+    """
+    assert isinstance(members.type, SetType)
+    member = ir.Name(type=members.type.of, name=name)
+    passes = ir.Junction(type=BOOL, operator="and", operands=(*tests, ir.Const(type=BOOL, value=True)))
+    match members:
+        case ir.SetOperation(operator="|", left=left, right=right):
+            either = (has_member(left, name, *tests), has_member(right, name, *tests))
+            return ir.Junction(type=BOOL, operator="or", operands=either)
+        case ir.SetOperation(operator=operator, left=left, right=right):
+            shared: ir.Expr = ir.Member(type=BOOL, element=member, set=right)
+            return has_member(left, name, shared if operator == "&" else negation(shared), *tests)
+        case ir.SetComprehension(element=element, binders=binders):
+            body = ir.LetIn(type=BOOL, name=name, value=element, body=passes)
+            return ir.Quantifier(type=BOOL, operator="any", binders=binders, body=body)
+        case ir.Call(helper=helper) if not tests:
+            inside = replace(helper, body=has_member(helper.body, name))
+            return replace(members, type=BOOL, helper=inside)
+    binder = ir.Binder(name, member.type, ir.SetDomain(members))
+    return ir.Quantifier(type=BOOL, operator="any", binders=(binder,), body=passes)
+
+
 def _conjuncts(e: ir.Expr) -> list[ir.Expr]:
     opened = _opened(e)
     if isinstance(opened, ir.Junction) and opened.operator == "and":

@@ -12,6 +12,7 @@ from model_check.explore.contract import NotCompilable
 from model_check.explore.native.emitter import Row, Writer, bits, identifier, switch
 from model_check.explore.native.kernel import REMOVED_RULES, UNDEFINED
 from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS, Slot
+from model_check.explore.native.rewrites import has_member
 from spec.language import ir
 from spec.language.errors import short_path
 from spec.language.types import BOOL, IntType, KeyType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
@@ -98,6 +99,9 @@ class Values:
         return f"(not {self.value(e.operand)})"
 
     def _Compare(self, e: ir.Compare) -> str:
+        if (test := ir.emptiness(e)) and self._is_wide(test.size.of):
+            filled = self.value(has_member(test.size.of, self.writer.fresh("_member")))
+            return f"(not {filled})" if test.if_empty else filled
         if self._big_slot(e.left) or self._big_slot(e.right):
             smaller, larger = e.ascending.left, e.ascending.right
             if e.operator in ("<=", ">="):
@@ -107,6 +111,14 @@ class Values:
         if e.operator in ("<=", ">=") and isinstance(e.left.type, SetType):
             return f"(({left}) & ~({right}) == 0)" if e.operator == "<=" else f"(({right}) & ~({left}) == 0)"
         return f"({left} {e.operator} {right})"
+
+    def _is_wide(self, members: ir.Expr) -> bool:
+        """Whether a set is computed, and too large for a word. Its members can only be visited."""
+        if not isinstance(members.type, SetType) or isinstance(members, ir.Read):
+            return False
+        # A search for one member ends early, but CPython would have computed the whole set.
+        is_total = not ir.may_lack_value(members) and not ir.may_leave_scope(members)
+        return is_total and not 0 < self.layout.values(members.type.of) <= WORD_BITS
 
     def _subset(self, left: ir.Expr, right: ir.Expr) -> str:
         """Whether a large set is a subset of another one."""

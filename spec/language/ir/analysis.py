@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+from dataclasses import dataclass
 from typing import Any
 
 from spec.language.ir import expressions as e
@@ -112,6 +113,32 @@ def never_negative(number: Expr) -> bool:
             return never_negative(body)
         case _:
             return False
+
+
+@dataclass(frozen=True)
+class Emptiness:
+    """A comparison such as `len(s) > 0`, which only asks whether a set or a sequence is empty."""
+
+    size: e.Size
+    if_empty: bool
+    """The value of the comparison for an empty one."""
+
+
+_IF_EMPTY = {("==", 0): True, ("<=", 0): True, ("<", 1): True}
+_IF_EMPTY |= {("!=", 0): False, (">", 0): False, (">=", 1): False}
+_MIRRORED = {"<": ">", "<=": ">=", ">": "<", ">=": "<="}
+
+
+def emptiness(node: object) -> Emptiness | None:
+    """The test that a node is. None for any other node."""
+    match node:
+        case e.Compare(left=e.Size() as size, operator=operator, right=e.Const(value=int() as to)):
+            if_empty = _IF_EMPTY.get((operator, to))
+        case e.Compare(left=e.Const(value=int() as to), operator=operator, right=e.Size() as size):
+            if_empty = _IF_EMPTY.get((_MIRRORED.get(operator, operator), to))
+        case _:
+            return None
+    return None if if_empty is None else Emptiness(size, if_empty)
 
 
 def sorts_with_quorums(protocol: ProtocolIR) -> frozenset[str]:

@@ -165,6 +165,17 @@ class Refinement:
 
 
 @dataclass(frozen=True)
+class Table:
+    """The keys that a fixed table or a literal map lists. A scope must have no others."""
+
+    name: str
+    """What a message calls it."""
+    keys: tuple[Type, ...]
+    rows: frozenset[tuple[int, ...]]
+    place: Place
+
+
+@dataclass(frozen=True)
 class ProtocolIR:
     """Everything that the engines know of a protocol."""
 
@@ -189,6 +200,8 @@ class ProtocolIR:
     """The name and the description of each switch. Only the IR of a class reads them (`switches.py`)."""
     counting_facts: tuple[Helper, ...] = field(default=(), compare=False)
     """For a proof: helpers that are true for all configurations and sets."""
+    tables: tuple[Table, ...] = field(default=(), compare=False)
+    """The tables that have a sort among their keys. Their entries are in the expressions."""
 
     def variable(self, name: str) -> Variable:
         """The variable of that name."""

@@ -198,6 +198,13 @@ class SubsetDomain(Domain):
 
 
 @dataclass(frozen=True)
+class TypeDomain(Domain):
+    """All values of a type, such as all maps, in the order of `sort_key`. Only `init` has these."""
+
+    type: Type
+
+
+@dataclass(frozen=True)
 class Binder:
     """A bound variable, what it ranges over, and the `if` parts that filter it."""
 

@@ -8,6 +8,7 @@ that each was compiled from.
 - `functions.py`: from a function to its text.
 - `members.py`: the methods of a class and of all its bases, in Python's order.
 - `reading.py`: the objects that an IR was made from. If one is replaced, the class is read again.
+- `snapshots.py`: the same for fixed sets and tables, which may change in place.
 - `witness.py`: compares the IR with the live class before any engine runs. It does not use
   `members.py`, so a mistake there ends in a refusal, and not in a wrong verdict.
 - `value_classes.py`: the same for sorts, enumerations and records.

@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 
 from spec.language import ir
 from spec.language.live.functions import ABSENT, Definition
+from spec.language.live.snapshots import Snapshot
 from spec.language.types import Type
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -24,9 +25,10 @@ class Reading:
     methods: dict[str, Definition]
     functions: list[Definition]
     """The helpers outside the class."""
-    numbers: dict[str, int]
-    """The attributes of the class that the spec reads as numbers or truth values."""
+    numbers: dict[str, object]
+    """The attributes of the class that the spec reads: numbers, and other fixed values."""
     types: list[Type]
+    snapshots: tuple[Snapshot, ...] = ()
     members: tuple[object, ...] = ()
     """The result of `members_of` at that time."""
 
@@ -39,6 +41,8 @@ class Reading:
     def is_outdated(self, cls: type) -> bool:
         """Whether something that the parser has read was replaced since."""
         if list(map(id, members_of(cls))) != list(map(id, self.members)):
+            return True
+        if any(snapshot.is_outdated for snapshot in self.snapshots):
             return True
         for read in self.definitions():
             names = read.source.names

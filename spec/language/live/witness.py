@@ -20,7 +20,7 @@ from spec.language.live.value_classes import compare_types
 from spec.language.source import find_class_text
 
 _HOOKS = ("__getattribute__", "__setattr__")
-_BUILTINS = ("all", "any", "min", "max", "len", "sum", "int", "frozenset", "super")
+_BUILTINS = ("all", "any", "min", "max", "len", "sum", "int", "bool", "frozenset", "super")
 
 
 def compare(cls: type, base: type, reading: Reading) -> None:

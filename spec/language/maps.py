@@ -1,0 +1,79 @@
+"""Parses new maps: `Map({k: value for k in Node})`, `Map({Node(0): a, ...})` and `Map.filled`."""
+
+from __future__ import annotations
+
+import ast
+
+from spec.language import ir
+from spec.language.arithmetic import Arithmetic
+from spec.language.fixed import numbers
+from spec.language.operators import map_form
+from spec.language.types import KeyType, MapType, SortType, Type
+
+
+class Maps(Arithmetic):
+    """Turns the calls of `Map` into IR."""
+
+    def _map_call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        match node:
+            case ast.Call(args=[ast.Dict() as literal], keywords=[]) if literal.keys:
+                return self._literal_map(literal, expected)
+            case ast.Call(args=[given], keywords=[]) if fixed := self.fixed.find(given):
+                return self.fixed.as_map(fixed, expected)
+        if len(node.args) != 1 or not isinstance(node.args[0], ast.DictComp):
+            self.source.error(node, "`Map` needs a `for` over each key's sort inside", f"write {map_form(expected)}")
+        comprehension = node.args[0]
+        wanted = expected.value if isinstance(expected, MapType) else None
+        with self.env.inner():
+            binders = self.binders(comprehension.generators)
+            value = self.kept(comprehension.value, wanted)
+            keys = comprehension.key.elts if isinstance(comprehension.key, ast.Tuple) else [comprehension.key]
+            names = [self.env.locals.get(k.id, ("", None))[0] if isinstance(k, ast.Name) else "" for k in keys]
+        total = all(isinstance(b.domain, ir.SortDomain) and not b.filters for b in binders)
+        if names != [b.name for b in binders] or not total:
+            self.source.error(node, "a map needs a value for every element of its key's sort", f"write {map_form(expected)}, without `if`")
+        type_ = MapType(tuple(b.type for b in binders), value.type)  # type: ignore[misc]  # sort domains checked above
+        return ir.MapComprehension(type=type_, binders=binders, value=value)
+
+    def _filled_map(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        form = "Map.filled((Term, Index), value)"
+        sorts, given = self._plain_arguments(node, 2, "the sorts of the keys, and a value", form)
+        binders = []
+        for sort in sorts.elts if isinstance(sorts, ast.Tuple) else ():
+            domain, of = self.domain(sort)
+            binders.append(ir.Binder(self.env.unique("key"), of, domain))
+        keys = tuple(b.type for b in binders if isinstance(b.type, SortType) and isinstance(b.domain, ir.SortDomain))
+        if not keys or len(keys) < len(binders):
+            self.source.error(sorts, f"`{ast.unparse(sorts)}` is not a tuple of sorts", f"write {form}")
+        value = self.kept(given, expected.value if isinstance(expected, MapType) else None)
+        return ir.MapComprehension(type=MapType(keys, value.type), binders=tuple(binders), value=value)
+
+    def _literal_map(self, node: ast.Dict, expected: Type | None) -> ir.Expr:
+        wanted = expected if isinstance(expected, MapType) else None
+        entries: dict[tuple[ir.Expr, ...], ir.Expr] = {}
+        for key, value in zip(node.keys, node.values, strict=True):
+            if key is None:
+                self.source.error(value, "a map cannot use `**`", "write each key with its value")
+            keys = self._literal_keys(key, wanted)
+            if keys in entries:
+                self.source.error(key, f"the key `{ast.unparse(key)}` is there twice", "remove one")
+            entries[keys] = self.kept(value, wanted.value if wanted else None)
+            types = tuple(part.type for part in keys if isinstance(part.type, KeyType))
+            wanted = wanted or MapType(types, entries[keys].type)
+        assert wanted is not None
+        ascending = sorted(entries.items(), key=lambda entry: numbers(entry[0]))
+        values = list(entries.values())
+        may_fail_twice = ir.may_lack_value(*values) and ir.may_leave_scope(*values)
+        if may_fail_twice and ascending != list(entries.items()):
+            # Whether the step is an error or not enabled depends on which value comes first.
+            found = "the keys are not in ascending order, and the order matters here"
+            self.source.error(node, found, "begin with the least key")
+        return self.fixed.listed_map("this map", node, wanted, ascending)
+
+    def _literal_keys(self, node: ast.expr, wanted: MapType | None) -> tuple[ir.Expr, ...]:
+        parts = node.elts if isinstance(node, ast.Tuple) else [node]
+        keys = self.keys(node, wanted, node) if wanted else tuple(map(self.parse, parts))
+        if not keys or not all(isinstance(k, ir.Const) and isinstance(k.type, KeyType) for k in keys):
+            instead = f"write an element such as Node(0) or Role.IDLE, or {map_form(wanted)}"
+            self.source.error(node, f"the key `{ast.unparse(node)}` is not a fixed element", instead)
+        return keys
