@@ -12,7 +12,7 @@ from spec.language import ir
 from spec.language.annotations import type_of_class
 from spec.language.operators import REFERENCE, Operators, in_sum
 from spec.language.source import count
-from spec.language.types import BOOL, INT, SeqType, SetType, SortType, Type, WindowType, is_ordered
+from spec.language.types import BOOL, INT, EnumType, SeqType, SetType, SortType, Type, WindowType, is_ordered
 
 SET_OPERATORS = {ast.BitOr: "|", ast.BitAnd: "&", ast.Sub: "-"}
 _ARITHMETIC = {ast.Add: "+", ast.Sub: "-", ast.Mult: "*", ast.FloorDiv: "//", ast.Mod: "%"}
@@ -112,6 +112,8 @@ class Arithmetic(Operators):
         (argument,) = self._plain_arguments(node, 1, "a set, a sequence or a sort", "len(self.votes)")
         if isinstance(cls := self._global(argument), type):
             sort = type_of_class(self.source, argument, cls)
+            if isinstance(sort, EnumType):
+                return ir.Const(type=INT, value=len(sort.members))
             if not isinstance(sort, SortType):
                 self.source.error(argument, f"`len` cannot count `{sort}`", "write the len of a set, a sequence or a sort")
             return ir.SortSize(type=INT, of=sort)

@@ -140,7 +140,7 @@ class ExpressionParser(Maps):
                 instead = "write enabled(self.vote) or enabled(self.vote, n)"
                 self.source.error(node, "`enabled` takes an action, and then its arguments", instead)
         if action is None:
-            return self._dropped(given)
+            return self.after_evaluating([*map(self.parse, given)], ir.Const(type=BOOL, value=False))
         if len(given) > len(action.parameters):
             found = f"`{action.name}` has {count(len(action.parameters), 'parameter')}"
             self.source.error(node, f"{found}, got {count(len(given), 'argument')}", "remove some")
@@ -148,14 +148,6 @@ class ExpressionParser(Maps):
         typed = zip(given, helper.parameters, strict=True)
         arguments = tuple(self.kept(argument, type_) for argument, (_, type_) in typed)
         return ir.Call(type=BOOL, helper=helper, arguments=arguments, primed=self.env.states[owner])
-
-    def _dropped(self, arguments: list[ast.expr]) -> ir.Expr:
-        """An action that a variant has dropped is never enabled. Python evaluates its arguments."""
-        found: ir.Expr = ir.Const(type=BOOL, value=False)
-        for value in map(self.parse, reversed(arguments)):
-            if ir.may_lack_value(value) or ir.may_leave_scope(value):
-                found = ir.LetIn(type=BOOL, name=self.env.unique("given"), value=value, body=found)
-        return found
 
     def _first(self, node: ast.Call) -> ir.Expr:
         generator = self._generator(node)
