@@ -70,7 +70,8 @@ class Focus:
 
     @cached_property
     def _inner(self) -> set[str]:
-        return {n.target.id for n in parts_of(self.node) if isinstance(n, ast.comprehension) and isinstance(n.target, ast.Name)}
+        loops = (node for node in parts_of(self.node) if isinstance(node, ast.comprehension))
+        return {name for loop in loops for name in _targets(loop)}
 
 
 def explain(protocol: Protocol, name: str, state: State, after: State | None = None, *, arguments: tuple[Any, ...] = ()) -> Explanation:
@@ -216,17 +217,24 @@ def _at(focus: Focus, node: ast.expr) -> Focus:
     return replace(focus, node=node)
 
 
+def _targets(loop: ast.comprehension) -> list[str]:
+    """The names between `for` and `in`."""
+    return [node.id for node in ast.walk(loop.target) if isinstance(node, ast.Name)]
+
+
 def _bindings(generators: list[ast.comprehension], focus: Focus) -> Iterator[Focus]:
     """The focus with each binding of a comprehension's variables that passes its filters, in order."""
     if not generators:
         yield focus
         return
     generator, *rest = generators
-    name, over = ast.unparse(generator.target), evaluate(generator.iter, focus.names)
+    names, over = _targets(generator), evaluate(generator.iter, focus.names)
     given = (*focus.given, *(text_of(test, focus.file) for test in generator.ifs))
     # Take sets in the order of their elements, not of their hashes. Then the explanation is the same every time.
     for element in sorted(over, key=sort_key) if isinstance(over, frozenset | set) else over:
-        inner = replace(focus, names={**focus.names, name: element}, bound=(*focus.bound, name), given=given)
+        parts = element if isinstance(generator.target, ast.Tuple) else (element,)
+        known = {**focus.names, **dict(zip(names, parts, strict=True))}
+        inner = replace(focus, names=known, bound=(*focus.bound, *names), given=given)
         if all(evaluate(test, inner.names) for test in generator.ifs):
             yield from _bindings(rest, inner)
 
@@ -241,7 +249,9 @@ def _values(focus: Focus) -> tuple[tuple[str, str], ...]:
         while isinstance(read, ast.Subscript) and not focus.can_evaluate(read):
             read = read.value
         try:
-            found[text_of(read, focus.file)] = show(evaluate(read, focus.names))
+            value = evaluate(read, focus.names)
+            if not callable(value):  # the action in `enabled(self.act)`
+                found[text_of(read, focus.file)] = show(value)
         except Undefined:  # the expression is in a branch that was not taken
             found[text_of(read, focus.file)] = "no value"
         except AttributeError:

@@ -8,12 +8,14 @@ import functools
 import traceback
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import islice
 from types import TracebackType
 from typing import Any
 
 from model_check.behaviour.evaluation import BOUNDLESS, guarded, in_scope, outcome
 from model_check.behaviour.explain import Focus, body_of, evaluate, narrow, parts_of, reads, shown_place, text_of
-from spec.language import Map, NotEnabled, Protocol, Seq, State, Step, Window, ir
+from spec.language import Map, NotEnabled, Protocol, Seq, SpecError, State, Step, Window, ir
+from spec.language.choices import initial_choices
 from spec.language.context import activate
 from spec.language.errors import EmptyChannel, LeavesScope
 from spec.language.live.reading import reading_of, until_read_again
@@ -22,6 +24,7 @@ from spec.language.types import BOOL
 from spec.language.values import require, show, sort_key
 
 _SHOWN_MEMBERS = 6
+_TRIED_CHOICES = 1000
 
 
 @dataclass(frozen=True)
@@ -102,6 +105,27 @@ def _refusal(
     activate(protocol.context)  # a protocol with other rules may have run since the failure
     with guarded(protocol, step, state):
         return _explained(protocol, step, error)
+
+
+def no_initial_state(protocol: Protocol) -> SpecError:
+    """The error for a scope without initial states. It names the guard of `init` that fails.
+
+    Such a guard often states what the spec assumes about its constants. Then the scope is wrong.
+    """
+    found, failures = "there is no initial state in this scope", []
+    for arguments in islice(initial_choices(protocol.ir.init, protocol.context), _TRIED_CHOICES):
+        try:
+            protocol.initial_state(*arguments)
+        except NotEnabled as error:
+            failures.append(error)
+    if not failures:
+        return protocol.ir.init.place.error(f"{found}; raise the scope")
+    nearest = max(failures, key=lambda error: next(_in_spec(protocol, error)).tb_lineno)
+    with guarded(protocol, "init", None):
+        guard = _explained(protocol, Step("init", ()), nearest)
+    values = ", ".join(f"{name} = {value}" for name, value in guard.values)
+    needs = f"`init` needs `{guard.conjunct}`" + (f" ({values})" if values else "")
+    return protocol.ir.init.place.error(f"{found}: {needs}; choose a scope in which this is true")
 
 
 def _failure(protocol: Protocol, state: State, step: Step) -> NotEnabled:
@@ -217,7 +241,7 @@ def _values(focus: Focus) -> dict[str, str]:
             found.append((text_of(node, focus.file), evaluate(node, focus.names)))
         elif isinstance(node, ast.Subscript):
             found.append(_row(node, focus))
-    return {text: _short(value) for text, value in found}
+    return {text: _short(value) for text, value in found if not callable(value)}
 
 
 def _row(read: ast.Subscript, focus: Focus) -> tuple[str, Any]:

@@ -16,6 +16,7 @@ from model_check.behaviour.evaluation import guarded, successors
 from model_check.behaviour.explain import Explanation
 from model_check.behaviour.gate import Grounds
 from model_check.behaviour.nesting import blaming_nesting
+from model_check.behaviour.refusal import no_initial_state
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import Bounds, EngineError, EngineResult, confirm, resolve_names, words_of_start
 from model_check.bounded.circuit import Answer, Literal, Solver
@@ -125,7 +126,7 @@ class _Search:
             return self.encoder.domains.state(self.start.states[-1])
         with guarded(self.protocol, "init", None):
             if not self.protocol.initial_states():
-                raise self.protocol.ir.init.place.error("there is no initial state in this scope; weaken the guards of `init`, or raise the scope")
+                raise no_initial_state(self.protocol)
         initial = self.encoder.initial()
         self.solver.require(*initial.valid, *self.precedence.begin(initial.arguments))
         return initial.state

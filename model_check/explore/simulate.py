@@ -9,6 +9,7 @@ from typing import Any
 from model_check.behaviour.evaluation import guarded
 from model_check.behaviour.gate import Grounds
 from model_check.behaviour.scope_limits import searchable
+from model_check.behaviour.refusal import no_initial_state
 from model_check.behaviour.trace import Origin, replay_path
 from model_check.behaviour.verdict import EngineResult, Verdict, check_names, confirm, resolve_names
 from model_check.explore.audit.reference import AuditError
@@ -85,7 +86,7 @@ def simulate(
     chosen = None if properties is None else resolve_names(protocol, "property", properties)
     with guarded(protocol, "init", None):
         if not protocol.initial_states():
-            raise protocol.ir.init.place.error("there is no initial state in this scope; weaken the guards of `init`, or raise the scope")
+            raise no_initial_state(protocol)
     task = Task(seed, walks, steps, chosen, progress, guided=not uniform)
     try:
         return with_some_engine(engine, lambda able: _simulate(protocol, able, task))
