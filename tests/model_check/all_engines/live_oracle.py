@@ -180,6 +180,10 @@ class Oracle:
 def _domain(annotation, names):
     """The values of a parameter, or the class of a record."""
     head, _, inner = annotation.rstrip("]").partition("[")
+    if head == "Map":
+        keys, values = (_domain(part, names) for part in inner.split(", "))
+        rows = itertools.product(values, repeat=len(keys))
+        return [Map(dict(zip(keys, row, strict=True))) for row in rows]
     if inner:
         return (quorums if head == "Quorum" else subsets)(names[inner])
     if head == "bool":

@@ -15,7 +15,7 @@ from awkward_names import rename
 from class_styles import PASSED, Styles
 from live_oracle import UNDEFINED, Edge, Graph, Oracle
 from needles import Needle
-from spec_families import FAMILIES, family_of
+from spec_families import family_of, text_of
 
 from model_check.behaviour.spec_modules import import_file
 from spec.language import Protocol, SpecError, ir
@@ -64,7 +64,7 @@ class Draft:
     def __init__(self, seed: int, attempt: int, folder: Path, dressed: bool = True) -> None:
         self.chance = chance = random.Random(f"{seed} {attempt}")
         family = family_of(seed)
-        tree = ast.parse(FAMILIES[family](chance).replace(_FUTURE, ""))
+        tree = ast.parse(text_of(seed, chance).replace(_FUTURE, ""))
         self.renamed = rename(tree, chance, chance.choice([0.2, 1])) if dressed and chance.random() < 0.5 else {}
         methods = [item for node in tree.body for item in getattr(node, "body", ()) if getattr(item, "decorator_list", ())]
         self.kinds = {item.name: ast.unparse(item.decorator_list[0]).partition("(")[0] for item in methods}

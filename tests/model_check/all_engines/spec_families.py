@@ -9,6 +9,7 @@ from collections.abc import Callable
 import random_messengers
 from random_counting import COMPARISONS, Counting
 from random_history import Recording
+from random_idioms import Idioms, with_tables
 from random_liveness import Endless
 from random_protocols import Generator
 from random_types import BOOL, INDEX, NODE, TERM, opt, set_of, written
@@ -228,6 +229,33 @@ FAMILIES["switches"] = switches
 SWITCHES_FROM = 10_000
 
 
+def _with_idioms(writer, loose=False):
+    lists_terms = not issubclass(writer, Provable)
+    return _of(type(writer.__name__, (Idioms, writer), {"lists_terms": lists_terms}), loose)
+
+
+_WITH_IDIOMS = {
+    "plain": _with_idioms(Provable),
+    "plain, partly undefined": _with_idioms(Provable, loose=True),
+    "wide": _with_idioms(Wide),
+    "wide, partly undefined": _with_idioms(Wide, loose=True),
+    "history": _with_idioms(Remembering),
+    "liveness": _with_idioms(Living),
+    "refinement": _with_idioms(Refining),
+    "messages": lambda chance: with_tables(messengers(chance), chance),
+    "updates": _with_idioms(Claiming),
+    "switches": _with_idioms(Switched),
+}
+IDIOMS_FROM = 20_000
+
+
+def text_of(seed: int, chance: random.Random) -> str:
+    """The text of a seed. From one seed on, all specs have fixed tables and `enabled`."""
+    return (_WITH_IDIOMS if seed >= IDIOMS_FROM else FAMILIES)[family_of(seed)](chance)
+
+
 def family_of(seed: int) -> str:
-    """From one seed on, every second spec has a switch."""
+    """From one seed on, every second spec has a switch. From a later one on, they take turns."""
+    if seed >= IDIOMS_FROM:
+        return (*TURNS, "switches")[seed % (len(TURNS) + 1)]
     return "switches" if seed >= SWITCHES_FROM and seed % 2 else TURNS[seed % len(TURNS)]

@@ -14,7 +14,7 @@ import compare_engines
 from class_styles import STYLES
 from engine_runs import ENGINES
 from random_cases import Draft
-from spec_families import SWITCHES_FROM, TURNS
+from spec_families import IDIOMS_FROM, SWITCHES_FROM, TURNS
 
 from model_check.bounded.bmc import bmc
 from model_check.bounded.circuit import TRUE
@@ -23,6 +23,7 @@ from spec.language import SpecError, ir
 from spec.language.live.marks import KINDS
 
 SEEDS = (*range(2 * len(TURNS)), *range(SWITCHES_FROM + 1, SWITCHES_FROM + 8, 2))
+SEEDS += tuple(range(IDIOMS_FROM, IDIOMS_FROM + len(TURNS) + 1))
 
 
 @pytest.mark.slow
@@ -39,7 +40,7 @@ def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):
     missing = {kind for kind in nodes if kind.__module__.startswith(ir.__name__)}
     assert len(missing) > 50
     missing |= {*STYLES, *KINDS} - {"lane"}  # no engine reads a lane
-    for seed in range(500):
+    for seed in (*range(IDIOMS_FROM, IDIOMS_FROM + 5), *range(500)):
         try:
             draft = Draft(seed, 0, tmp_path)
         except SpecError:

@@ -199,7 +199,7 @@ MEMBERS = [
     ),
     (
         "@refines(Abstract)\ndef abstract(self) -> Abstract:\n    return Abstract.state_of(done=«self.votes)",
-        "`self.votes` has type Set[Node]; a value of type bool is needed here",
+        "`self.votes` has type Set[Node]; a bool is needed here: write bool(self.votes)",
     ),
 ]
 

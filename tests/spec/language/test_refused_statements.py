@@ -122,7 +122,7 @@ STATEMENTS = [
         "`len(self.votes) - 1` is a plain number, but a value of type Term is needed here; write Term(0) + (len(self.votes) - 1)",
     ),
     ("self.term[n] = «Term(len(self.votes))", "`Term(len(self.votes))` does not name an element by its number; write Term(0) + len(self.votes)"),
-    ("self.term[n] = «Node(0)", "a spec cannot name the element `Node(0)`; the elements of Node are interchangeable: use a parameter or a variable"),
+    ("self.term[n] = «Node(0)", "a spec cannot name the element `Node(0)`; the elements of Node are interchangeable: use a parameter or a variable; to name them, declare `class Node(Ordered)` or an enumeration"),
     ("self.term[n] = «self.term[n] / 2", "`self.term[n] / 2` is not allowed in a spec; numbers have only +, -, *, // and %"),
     (
         "self.term[n] = «self.term[n] * 2",
@@ -160,7 +160,7 @@ STATEMENTS = [
     ("self.flag = len(«Message) == 1", "`len` cannot count `Message`; write the len of a set, a sequence or a sort"),
     ("self.flag = «len() == 1", "`len` takes a set, a sequence or a sort, got 0 arguments; write len(self.votes)"),
     ("self.flag = len(self.votes) == «n", "`n` has type Node; a number, or an element of an ordered sort, is needed here"),
-    ("self.flag = len(self.votes) in {«1, 2}", "a set cannot hold the plain number `1`; write x in (1, 2), or use elements: Term(1)"),
+    ("self.flag = len({«1, 2}) == 2", "a set cannot hold the plain number `1`; write x in (1, 2), or use elements: Term(1)"),
     ("self.flag = «sum(self.votes, 1) == 1", "`sum` needs a `for` inside; write sum(value for x in some_set)"),
     ("self.flag = max(1, «self.term[n]) == 1", "`self.term[n]` has type Term, but a plain number is needed here; write int(self.term[n])"),
     ("self.flag = «max(1, 2, 3) == 1", "`max` takes two values, got 3 arguments; write max(a, b), or max(self.term[n] for n in Node)"),
@@ -175,7 +175,7 @@ STATEMENTS = [
     ),
     (
         "require(«self.act)",
-        "unknown variable `act`; to ask whether an action is enabled, write its guard as a method, and call that in both places",
+        "unknown variable `act`; to ask whether an action is enabled, write enabled(self.act)",
     ),
     (
         "x = «next(iter(self.votes))",
@@ -235,13 +235,13 @@ STATEMENTS = [
     ),
     (
         "self.flag = «first(k for k in Node) == n",
-        "`first` finds the least element of an ordered sort, and nothing else; write first(i for i in log.indices() if condition)",
+        "`first` finds the least element of an ordered sort or an enumeration, and nothing else; write first(i for i in log.indices() if condition)",
     ),
     ("self.flag = «self == n", "`self` is the whole state, not a value; name a variable: self.x"),
     ("self.flag = «Role == n", "`Role` is not a value; use a parameter, a local name, or a variable: self.x"),
     (
         "self.flag = «print(n)",
-        "a spec cannot call `print`; call a method of the protocol, or all, any, min, max, len, sum, first, is_quorum, is_majority, in_force",
+        "a spec cannot call `print`; call a method of the protocol, or all, any, min, max, len, sum, first, is_quorum, is_majority, in_force, enabled",
     ),
     ("self.flag = «n[n] == n", "`n` has type Node, so it has no entries; only maps and sequences have entries: self.x[k]"),
     (
