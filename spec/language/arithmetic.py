@@ -117,12 +117,12 @@ class Arithmetic(Operators):
             if not isinstance(sort, SortType):
                 self.source.error(argument, f"`len` cannot count `{sort}`", "write the len of a set, a sequence or a sort")
             return ir.SortSize(type=INT, of=sort)
-        if fixed := self.fixed.find(argument):
+        if fixed := self.fixed.collection(argument):
             return self.fixed.size(fixed)
         of = self.value(argument)
         if not isinstance(of.type, (SetType, SeqType, WindowType)):
             self.source.error(argument, f"`{ast.unparse(argument)}` has type {of.type}, so it has no length", "write the len of a set, a sequence or a sort")
-        return ir.Size(type=INT, of=of)
+        return self.size_of(of, self.source.place(node))
 
     def _int(self, node: ast.Call) -> ir.Expr:
         (argument,) = self._plain_arguments(node, 1, "an element of an ordered sort", "int(self.term[n])")

@@ -17,14 +17,13 @@ from spec.language.types import (
     MapType,
     OptionType,
     RecordType,
-    SeqType,
     SetType,
     Type,
     elements_of,
     number_of_elements,
     number_of_keys,
 )
-from spec.language.values import Changeable, Map, Seq, quorums, sort_key, subsets
+from spec.language.values import Changeable, Map, quorums, sort_key, subsets
 
 MOST_INITIAL_CHOICES = 2_000_000
 """CPython holds all initial states at once, and each takes about a kilobyte."""
@@ -65,10 +64,6 @@ def _values_of(type_: Type) -> list[Any]:
             members = list(enumerate(_values_of(of)))
             masks = range(1 << len(members))
             return [context.set_class(m for i, m in members if mask >> i & 1) for mask in masks]
-        case SeqType(index=index, of=of):
-            entries, lengths = _values_of(of), range(context.sizes[index.cls] + 1)
-            rows = (row for length in lengths for row in itertools.product(entries, repeat=length))
-            return [Seq(index.cls, 0, row) for row in rows]  # type: ignore[type-var]  # a Position
         case MapType():
             return list(_maps_of(type_))
         case _:
@@ -108,9 +103,6 @@ def _count(type_: Type, sizes: Mapping[type, int]) -> int:
             return math.prod(_count(field, sizes) for _, field in fields)
         case SetType(of=of):
             return 1 << min(most, _count(of, sizes))
-        case SeqType(index=index, of=of):
-            lengths = range(sizes[index.cls] + 1)
-            return sum(_count(of, sizes) ** min(most, length) for length in lengths)
         case MapType(value=value):
             return int(_count(value, sizes) ** min(most, number_of_keys(type_, sizes)))
         case _:

@@ -195,7 +195,7 @@ class ExpressionParser(Maps):
             domain, of = self.domain(node.args[0])
             each = ir.Name(type=of, name=self.env.unique("each"))
             return ir.SetComprehension(type=SetType(of), element=each, binders=(ir.Binder(each.name, of, domain),))
-        if (fixed := self.fixed.find(node.args[0])) and fixed.default is None:
+        if fixed := self.fixed.collection(node.args[0]):
             return self.fixed.as_set(fixed, expected)
         found = self.parse(node.args[0], expected if isinstance(expected, SetType) else None)
         if not isinstance(found.type, SetType):

@@ -75,15 +75,20 @@ class FixedValues:
                     self.definitions.note_fixed(value)
                     return Fixed(name, node, (), (((), value),))
             case ast.Subscript(value=owner, slice=key):
-                table = self.find(owner)
+                table = self.collection(owner)
                 if table and table.has(dict, Map, tuple, list):
                     return self._entry(table, node, key)
             case ast.Call(func=ast.Attribute(value=owner, attr="get"), args=[key, *rest]):
-                table = self.find(owner)
+                table = self.collection(owner)
                 if table and table.has(dict) and len(rest) < 2 and not node.keywords:
                     default = rest[0] if rest else ast.copy_location(ast.Constant(None), node)
                     return self._entry(table, node, key, default)
         return None
+
+    def collection(self, node: ast.expr) -> Fixed | None:
+        """The same where members are wanted. The result of `.get` is parsed like any other set."""
+        found = self.find(node)
+        return found if found and found.default is None else None
 
     def _entry(
         self, table: Fixed, node: ast.expr, key: ast.expr, default: ast.expr | None = None
@@ -120,9 +125,6 @@ class FixedValues:
         return value
 
     def _check_all(self, fixed: Fixed, classes: tuple[type, ...], what: str) -> None:
-        if fixed.default is not None:
-            instead = "give the table an entry for each key, and write [key]"
-            self.source.error(fixed.node, f"the result of `.get` cannot be used as {what}", instead)
         for _, value in fixed.rows:
             if not isinstance(value, classes):
                 self._refuse(fixed, f"holds a `{type(value).__name__}`", f"{what} is needed here")
@@ -162,6 +164,11 @@ class FixedValues:
         """`len(MEMBERS)`."""
         self._check_all(fixed, _COLLECTIONS, "a set")
         return self._selected(fixed, len, None)
+
+    def is_filled(self, fixed: Fixed) -> ir.Expr:
+        """`if MEMBERS`. It needs no number, so a proof can use it."""
+        self._check_all(fixed, _COLLECTIONS, "a set")
+        return self._selected(fixed, bool, None)
 
     def contains(self, fixed: Fixed, node: ast.expr) -> ir.Expr:
         """`x in MEMBERS` and `(m, n) in EDGES`."""
@@ -223,14 +230,9 @@ class FixedValues:
         """A function of the value that the keys select."""
         self._note_keys(fixed)
         values = [view(value) for _, value in fixed.rows]
-        type_ = self._common_type(fixed, values)
+        type_ = self._result_type(fixed, values, expected)
         arguments, fallback = list(fixed.keys), None
         names = _parameters(fixed.keys, "key")
-        if fixed.default is not None:
-            default = self.parser.parse(fixed.default)
-            type_ = _merged(type_, default.type) or type_
-        if expected is not None and (type_ in (NoneType(), _EMPTY) or not values):
-            type_ = _merged(type_, expected) or type_ if values else expected
         if not fixed.keys:
             return self._constant(fixed, values[0], type_)
         if type_ in (NoneType(), _EMPTY):
@@ -244,6 +246,16 @@ class FixedValues:
             names.append(fallback := ir.Name(type=type_, name="default"))
         ordered = [row for _, row in sorted(rows, key=lambda pair: _order(pair[0]))]
         return self._call(fixed, f"{fixed.name}_at", names, value_of_row(ordered, fallback), arguments)
+
+    def _result_type(self, fixed: Fixed, values: list[Any], expected: Type | None) -> Type:
+        """The type of the entries and the default. None and an empty set take theirs from the place."""
+        found = self._common_type(fixed, values)
+        if fixed.default is not None:
+            default = self.parser.parse(fixed.default).type
+            if found == INT and default == NoneType():
+                self._refuse(fixed, "holds plain numbers", "give `.get` a number as its default")
+            found = (_merged(found, default) or found) if values else default
+        return expected if expected and _merged(found, expected) == expected else found
 
     def _call(
         self,
@@ -274,14 +286,15 @@ class FixedValues:
             self._tests(fixed, names, keys)
         rows = frozenset(tuple(int(sort_key(key)) for key in keys) for keys, _ in fixed.rows)
         types = tuple(key.type for key in fixed.keys)
-        self.note(ir.Table(f"`{fixed.name}`", types, rows, self.source.place(fixed.node)))
+        table = ir.Table(f"`{fixed.name}`", types, rows, self.source.place(fixed.node))
+        self._note(table, f"add one, or {instead}")
 
-    def note(self, table: ir.Table) -> None:
+    def _note(self, table: ir.Table, instead: str = "add one") -> None:
         """Refuse a table that lacks a key. If a sort is among the keys, each scope decides."""
         if any(isinstance(key, SortType) for key in table.keys):
             self.definitions.tables.append(table)
         elif key := missing_key(table, {}):
-            raise table.place.error(f"{table.name} has no entry for {key}; add one")
+            raise table.place.error(f"{table.name} has no entry for {key}; {instead}")
 
     def _tests(
         self, fixed: Fixed, names: Sequence[ir.Name], values: Sequence[Any]
@@ -299,6 +312,9 @@ class FixedValues:
             return ir.Some(type=type_, value=self._like(fixed, value, type_.of), place=place)
         if type(value) is int and value >= 0 and is_ordered(type_):
             return ir.Const(type=type_, value=value, place=place)
+        if type(value) is int and isinstance(type_, SortType) and not type_.ordered:
+            found = f"numbers the elements of {type_}, which are interchangeable"
+            self._refuse(fixed, found, NAMED_ELEMENTS.format(type_))
         if isinstance(value, set | frozenset) and isinstance(type_, SetType):
             sort = type_.of.cls if isinstance(type_.of, SortType) and type_.of.ordered else int
             value = frozenset(sort(m) if type(m) is int else m for m in value)
@@ -407,7 +423,7 @@ class FixedValues:
     ) -> ir.Expr:
         """A map from its entries, whose keys are constants in ascending order."""
         place = self.source.place(node)
-        self.note(ir.Table(name, type_.keys, frozenset(numbers(k) for k, _ in entries), place))
+        self._note(ir.Table(name, type_.keys, frozenset(numbers(k) for k, _ in entries), place))
         binders = self.parser.key_binders(type_)
         names = [ir.Name(type=binder.type, name=binder.name) for binder in binders]
         rows = []

@@ -18,7 +18,7 @@ class Maps(Arithmetic):
         match node:
             case ast.Call(args=[ast.Dict() as literal], keywords=[]) if literal.keys:
                 return self._literal_map(literal, expected)
-            case ast.Call(args=[given], keywords=[]) if fixed := self.fixed.find(given):
+            case ast.Call(args=[given], keywords=[]) if fixed := self.fixed.collection(given):
                 return self.fixed.as_map(fixed, expected)
         if len(node.args) != 1 or not isinstance(node.args[0], ast.DictComp):
             self.source.error(node, "`Map` needs a `for` over each key's sort inside", f"write {map_form(expected)}")

@@ -28,7 +28,7 @@ from spec.language.live.snapshots import Snapshot, is_fixed
 from spec.language.operators import map_form
 from spec.language.source import Source, class_text, docstring, without_docstring
 from spec.language.statements import BodyParser
-from spec.language.types import BOOL, EnumType, MapType, RecordType, SetType, SortType, Type, WindowType, closure
+from spec.language.types import BOOL, EnumType, MapType, RecordType, SeqType, SetType, SortType, Type, WindowType, closure
 from spec.language.values import rule_id
 
 _EXTENSION = "after super(), an action may only set history variables and variables of its own class"
@@ -153,7 +153,8 @@ class Definitions:
             if name in self.members.unreadable:
                 raise self.members.unreadable[name]
             callable_ = [known for known, method in self.methods.items() if not method.kind]
-            source.error(node, f"unknown method `{name}`", nearest_or(name, callable_, "define it in the protocol"))
+            instead = "write enabled(self.act)" if name == "enabled" else "define it in the protocol"
+            source.error(node, f"unknown method `{name}`", nearest_or(name, callable_, instead))
         method = self.methods[name]
         if method.kind:
             kind = "sets the initial state" if name == "init" else f"is marked @{method.kind}"
@@ -407,7 +408,7 @@ def _any_value(source: Source, node: ast.expr, name: str, type_: Type) -> ir.Dom
     """The domain of a parameter of `init` that is a map, a record or another composed value."""
     for part in closure([type_]):
         is_wide_set = isinstance(part, SetType) and len(closure([part.of])) > 1
-        if is_wide_set or isinstance(part, WindowType):
+        if is_wide_set or isinstance(part, SeqType | WindowType):
             found = f"the parameter `{name}: {type_}` would go through every possible {part}"
             source.error(node, found, "choose its parts as parameters, and build it from them")
     return ir.TypeDomain(type_)

@@ -140,6 +140,8 @@ class BodyParser(ExpressionParser):
         if isinstance(call.func, ast.Attribute):
             if call.func.attr in ("send", "receive"):
                 self.parse(call)  # raises the error that says how to use channels
+            if fixed := self.fixed.find(call.func.value):
+                self.source.error(call, f"`{fixed.name}` is fixed", "only a variable can change")
             owner, given = ast.unparse(call.func.value), ", ".join(map(ast.unparse, call.args))
             changes = {"add": f"{owner} |= {{{given}}}", "remove": f"{owner} -= {{{given}}}", "discard": f"{owner} -= {{{given}}}"}
             match self.value(call.func.value).type:
