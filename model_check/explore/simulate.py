@@ -8,8 +8,8 @@ from typing import Any
 
 from model_check.behaviour.evaluation import guarded
 from model_check.behaviour.gate import Grounds
-from model_check.behaviour.scope_limits import searchable
 from model_check.behaviour.refusal import no_initial_state
+from model_check.behaviour.scope_limits import searchable
 from model_check.behaviour.trace import Origin, replay_path
 from model_check.behaviour.verdict import EngineResult, Verdict, check_names, confirm, resolve_names
 from model_check.explore.audit.reference import AuditError

@@ -31,8 +31,8 @@ def lemmas_of(proof: str) -> list[str]:
 def test_the_table_has_each_spec_and_each_proof_once():
     listed = [*PROOFS, *PROOFS.values(), *(spec for spec, _ in REFUSED)]
     assert sorted(listed) == sorted(path.name for path in FOLDER.glob("*.py"))
-    assert (len(SPECS), len(PROOFS)) == (10, 4)
-    assert "All ten can be checked, and four " in INDEX
+    assert (len(SPECS), len(PROOFS)) == (11, 4)
+    assert "All eleven can be checked, and four " in INDEX
 
 
 @pytest.mark.parametrize(("spec", "proof", "lemmas"), PROVED)

@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from ionian import check
+from ionian import Scope, check
+from model_check.behaviour.fairness import Fairness
 from model_check.behaviour.specs import find_protocol
 from model_check.explore.gaps import gaps
 from model_check.explore.rule_removal import Experiment, run_experiment
@@ -56,7 +57,7 @@ def test_it_holds_and_needs_its_fairness(name):
     protocol = example(name)()
     result = check(protocol, engine=engine(name))
     assert (result.verdict, result.distinct_states, gaps(result)) == ("holds", STATES[name], [])
-    fair = tuple(text.partition("(")[0] for text in (*protocol.weakly_fair, *protocol.strongly_fair))
+    fair = tuple(Fairness(protocol).declared)
     assert check(protocol, engine=engine(name), unfair=fair).verdict == "violated"
 
 
@@ -71,6 +72,18 @@ def test_each_rule_is_necessary(name, rule, violated):
 def test_the_alternating_bit_fails_with_other_faults(load_spec, fault, violated):
     text = re.sub(r"net: (.*)", rf"net: {fault}[\1]", (FOLDER / "alternating_bit.py").read_text(encoding="utf-8"))
     assert check(load_spec(f"from ionian import {fault}\n{text}").AlternatingBit(), engine="interpreter").property == violated
+
+
+@pytest.mark.slow
+def test_the_token_ring_stabilizes_from_each_of_its_states():
+    result = check(example("token_ring.py"))
+    assert (result.verdict, list(result.levels), result.temporal) == ("holds", [6**6], ("stabilizes",))
+
+
+@pytest.mark.parametrize(("values", "violated"), [(3, ""), (2, "stabilizes")])
+def test_the_token_ring_needs_a_value_for_each_node_but_the_first(values, violated):
+    result = check(example("token_ring.py")(Scope(node=4, value=values)), engine="interpreter")
+    assert (result.distinct_states, result.property) == (values**4, violated)
 
 
 @pytest.mark.long

@@ -35,7 +35,7 @@ def contents(value: Any) -> list[Any]:
         return list(value.items())
     if is_record(value):
         return [getattr(value, field.name) for field in dataclasses.fields(value)]
-    return list(value) if isinstance(value, _CONTAINERS) else []
+    return list(value) if isinstance(value, set | frozenset | tuple | list) else []
 
 
 @dataclass(frozen=True, eq=False)

@@ -97,10 +97,11 @@ def test_a_change_in_place_reaches_every_engine_and_the_digest(load_spec):
     assert (verdict(spec.Flood), bmc(spec.Flood(), 3).verdict) == ("violated", "violated")
     assert spec_digest(spec.Flood.ir) != before
     spec.Flood.KIND[:] = [spec.Kind.NEAR] * 4
-    assert (verdict(spec.Flood), bmc(spec.Flood(), 3).verdict) != ("violated", "violated")
+    assert check(spec.Flood, engine="interpreter", deadlock=False).distinct_states == 2
     assert bmc(spec.Flood(), 3).trace is None
 
 
+@pytest.mark.slow
 def test_the_digest_is_the_same_in_every_process(load_spec):
     """A saved search rests on it, and Python orders a set of enumerations by random hashes."""
     spec = load_spec(FLOOD)

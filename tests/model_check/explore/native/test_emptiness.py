@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import numpy as np
 import pytest
 
 from ionian import check
@@ -60,5 +61,6 @@ TESTS = [
 def test_the_native_engine_needs_no_interpreter(load_spec, monkeypatch, test, terms):
     monkeypatch.setenv("IONIAN_PROGRAM", "python")
     cls = load_spec(SPEC.format(test=test, terms=terms)).P
-    fast, slow = check(cls), check(cls, engine="interpreter")
+    with np.errstate(over="ignore"):
+        fast, slow = check(cls), check(cls, engine="interpreter")
     assert (fast.engine, fast.warnings, fast.levels) == ("native", [], slow.levels)
