@@ -108,6 +108,7 @@ def _helpers_and_claims(spec: ir.ProtocolIR) -> set[str]:
 
 
 def _is_fixed_value(spec: type[Protocol], name: str) -> bool:
-    """Whether a name stands for a value such as `CAREFUL = True`."""
+    """Whether a name stands for a value such as `CAREFUL = True`, or for a fixed table."""
     is_setting = name.startswith("__") or hasattr(Protocol, name)
-    return not is_setting and isinstance(getattr(spec, name), int)
+    is_read = name in reading_of(spec).numbers
+    return not is_setting and (is_read or isinstance(getattr(spec, name), int))

@@ -13,7 +13,6 @@ from model_check.behaviour.wording import counted
 from model_check.explore.check import Result
 from model_check.explore.contract import ending_in_order
 from model_check.explore.ladder import EXAMPLE, Ladder
-from model_check.explore.time_limit import one_clock
 from spec.language import IonianError, Protocol, Rung
 
 _UNREACHED = ("never taken", "never reached", "never possible in this scope")
@@ -105,7 +104,7 @@ def climb(
     if not found.ladder.rungs:
         name = spec_reference(spec)
         raise IonianError(f"{name} has no ladder of scopes; leave out --thorough, or add {EXAMPLE}")
-    with ending_in_order(found), one_clock():
+    with ending_in_order(found):
         for rung in found.ladder.rungs:
             result = search(spec(rung.scope, without=tuple(protocol.without)))
             found.results.append(result)
@@ -114,6 +113,6 @@ def climb(
             found.trace, found.explanation = result.trace, result.explanation
             found.stopped = result.stopped or found.stopped
             ended(found, rung)
-            if result.trace is not None or result.stopped.startswith(("interrupted", "time limit")):
+            if result.trace is not None or result.stopped == "interrupted":
                 break
     return found

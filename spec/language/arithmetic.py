@@ -12,7 +12,7 @@ from spec.language import ir
 from spec.language.annotations import type_of_class
 from spec.language.operators import REFERENCE, Operators, in_sum
 from spec.language.source import count
-from spec.language.types import BOOL, INT, SeqType, SetType, SortType, Type, WindowType, is_ordered
+from spec.language.types import BOOL, INT, EnumType, SeqType, SetType, SortType, Type, WindowType, is_ordered
 
 SET_OPERATORS = {ast.BitOr: "|", ast.BitAnd: "&", ast.Sub: "-"}
 _ARITHMETIC = {ast.Add: "+", ast.Sub: "-", ast.Mult: "*", ast.FloorDiv: "//", ast.Mod: "%"}
@@ -65,7 +65,7 @@ class Arithmetic(Operators):
 
     def _UnaryOp(self, node: ast.UnaryOp, expected: Type | None) -> ir.Expr:
         if isinstance(node.op, ast.Not):
-            return ir.Not(type=BOOL, operand=self.parse(node.operand, BOOL))
+            return ir.Not(type=BOOL, operand=self.condition(node.operand))
         if not isinstance(node.op, ast.USub):
             self._refuse_arithmetic(node)
         zero = ir.Const(type=INT, value=0)
@@ -112,13 +112,17 @@ class Arithmetic(Operators):
         (argument,) = self._plain_arguments(node, 1, "a set, a sequence or a sort", "len(self.votes)")
         if isinstance(cls := self._global(argument), type):
             sort = type_of_class(self.source, argument, cls)
+            if isinstance(sort, EnumType):
+                return ir.Const(type=INT, value=len(sort.members))
             if not isinstance(sort, SortType):
                 self.source.error(argument, f"`len` cannot count `{sort}`", "write the len of a set, a sequence or a sort")
             return ir.SortSize(type=INT, of=sort)
+        if fixed := self.fixed.collection(argument):
+            return self.fixed.size(fixed)
         of = self.value(argument)
         if not isinstance(of.type, (SetType, SeqType, WindowType)):
             self.source.error(argument, f"`{ast.unparse(argument)}` has type {of.type}, so it has no length", "write the len of a set, a sequence or a sort")
-        return ir.Size(type=INT, of=of)
+        return self.size_of(of, self.source.place(node))
 
     def _int(self, node: ast.Call) -> ir.Expr:
         (argument,) = self._plain_arguments(node, 1, "an element of an ordered sort", "int(self.term[n])")
