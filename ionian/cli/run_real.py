@@ -64,9 +64,9 @@ class _Run:
             "seed": self.seed,
             "verdict": self.verdict,
             "findings": list(self.findings),
-            "history": self.history.verdict if self.history else None,
-            "trace": self.trace.verdict if self.trace else None,
-            "events": self.trace.valid_events if self.trace else 0,
+            "history": None if self.history is None else self.history.verdict,
+            "trace": None if self.trace is None else self.trace.verdict,
+            "events": 0 if self.trace is None else self.trace.valid_events,
             "kills": self.outcome.kills,
             "faults": dict(self.outcome.faults),
             "operations": dict(_operations([self])),
@@ -141,7 +141,7 @@ def _print_success(out: Console, plan: Plan, done: Sequence[_Run]) -> None:
     put(out, f"faults: {kinds}", 0)
     outcomes = [f"{number(found)} {words}" for words, found in _operations(done).items()]
     put(out, f"client operations: {', '.join(outcomes)}", 0)
-    events = sum(run.trace.valid_events for run in done if run.trace)
+    events = sum(run.trace.valid_events for run in done if run.trace is not None)
     put(out, f"trace: {counted(events, 'event')} match the spec", 0)
     put(out, "not covered: power loss (a kill loses no unsynced data), other timings", 0)
 

@@ -75,8 +75,10 @@ def _opened(behaviours: Behaviours, file: Path, text: str) -> Address | Opened:
     is_result = re.match(r'\s*\{\s*"(spec|implementation|version)"\s*:\s*"', text)
     form = None if is_result else detect(InputFile(file))
     if form is not None and form.is_history:
-        model = MODELS["kv" if re.search(r'(?i)(:(f|invoke)\s+:|"operation\\*"\s*:\s*\\*")(get|put|append)\b', text) else "register"]
-        return check_history(read_history(file, None, model), model, _SECONDS_FOR_A_HISTORY, existing_data=form is Format.HISTORY)
+        of_kv = r'(?i)(:(f|invoke)\s+:|"(operation|f)\\*"\s*:\s*\\*":?)(get|put|append)\b'
+        model = MODELS["kv" if re.search(of_kv, text) else "register"]
+        history = read_history(file, None, model)
+        return check_history(history, model, _SECONDS_FOR_A_HISTORY, existing_data=None)
     if form in (Format.TRACE, Format.ETCD) or re.match(r'\s*\{"(format|event)"', text):
         return RecordedBehaviours(recording_of(check_trace(file, most_steps=SHOWN_STEPS)))
     match data := _as_itf(text):

@@ -15,6 +15,7 @@ from typing import Any
 from rich.console import Console
 
 from ionian.explorer.address import read_number
+from ionian.report.files import labelled
 from ionian.report.histories import print_violation
 from ionian.report.lanes import readable
 from model_check.histories import Operation, Result
@@ -56,6 +57,7 @@ def history_view(result: Result, line: str) -> dict[str, Any]:
         print_violation(Console(file=report, width=1000), result, violation)
     return {
         "result": result,
+        "caveats": [labelled(caveat) for caveat in result.caveats],
         "report": report.getvalue().strip(),
         "key": chosen.key and shown(chosen.key),
         "keys": sorted({shown(o.key): o.line for o in reversed(everything)}.items()),

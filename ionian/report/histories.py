@@ -7,11 +7,12 @@ from collections.abc import Iterable, Sequence
 from rich.console import Console
 
 from ionian.report.check import print_verdict_on_file, put
-from model_check.behaviour.wording import abridged, counted, duration
-from model_check.histories.checker import Result, final_state
+from ionian.report.files import print_file_caveats
+from model_check.behaviour.wording import abridged, counted, duration, number
+from model_check.histories.checker import INTERRUPTED, Result, final_state
 from model_check.histories.explain import NonLinearizable
 from model_check.histories.first_value import UNOBSERVED
-from model_check.histories.history import Operation, shown
+from model_check.histories.history import Operation, Value, shown
 from model_check.histories.models import Model
 
 _LAST = 5
@@ -20,27 +21,59 @@ _MOST_LISTED = 3
 """Values and pending operations that are listed."""
 
 
-def print_result(out: Console, result: Result) -> None:
-    """Print the report on one history. It ends with the verdict, and with what was skipped."""
+def print_result(out: Console, result: Result, *, with_coverage: bool = False) -> None:
+    """Print the report on one history. It ends with the verdict and its caveats."""
+    if result.violation is not None:
+        print_violation(out, result, result.violation)
+    print_verdict(out, result, with_coverage=with_coverage)
+
+
+def print_verdict(out: Console, result: Result, *, with_coverage: bool = False) -> None:
+    """Print the verdict and its caveats."""
     count, name = counted(len(result.history.operations), "operation"), result.history.file
-    time = duration(result.seconds)
+    time, caveats = duration(result.seconds), result.caveats
     if result.verdict == "linearizable":
         where = f"{name}: clients saw one consistent {result.model.title}"
+    elif result.objection and caveats[0].kind == "assumed":
+        where = f"{name}: a valid order exists, but on a doubtful assumption"
     elif result.objection:
         where = f"{name}: {result.objection}; each operation failed or got no reply"
+        caveats = caveats[1:]
     elif result.verdict == "undecided":
         where = f"{name}: {result.stopped}; no violation found in {time}"
     else:
         where = f"{name}: {count} ({time})"
-        if result.violation is not None:
-            print_violation(out, result, result.violation)
-        else:
-            where += f"; the violation was not located: {result.stopped}"
-    if result.history.cut_off_line:
-        where += f"; line {result.history.cut_off_line} is cut off and was not checked"
+        where += f"; {_not_located(result)}" if result.stopped else ""
     print_verdict_on_file(out, result.verdict, where)
-    if result.history.skipped:
-        put(out, f"skipped: {result.history.skipped}", 0)
+    print_file_caveats(out, (caveat for caveat in caveats if caveat.kind == "skipped"))
+    if with_coverage and result:
+        print_coverage(out, [result])
+    print_file_caveats(out, (caveat for caveat in caveats if caveat.kind != "skipped"))
+
+
+def print_coverage(out: Console, results: Sequence[Result]) -> None:
+    """Print what was checked in the histories that are linearizable."""
+    outcomes = [operation.outcome for result in results for operation in result.history.operations]
+    time = duration(sum(result.seconds for result in results))
+    covered = f"covered: {counted(len(outcomes), 'operation')} in {time}"
+    if unknown := outcomes.count("unknown"):
+        covered += f"; {number(unknown)} had no reply, so both cases were allowed: effect or no effect"
+    put(out, covered, 0)
+
+
+def print_location(out: Console, result: Result) -> None:
+    """Print the violation after its verdict, or why it was not located."""
+    if result.violation is not None:
+        out.print()
+        print_violation(out, result, result.violation)
+        return
+    put(out, _not_located(result), 0)
+    if result.stopped != INTERRUPTED:
+        put(out, "next: to locate it, allow more time with --timeout SECONDS", 0)
+
+
+def _not_located(result: Result) -> str:
+    return f"the violation was not located: {result.stopped}"
 
 
 def print_violation(out: Console, result: Result, violation: NonLinearizable) -> None:
@@ -66,7 +99,7 @@ def is_about_first_value(violation: NonLinearizable) -> bool:
     return any(all(violation.model.only_observes(o) for o in order) for order in violation.orders)
 
 
-def _print_order(out: Console, order: Sequence[Operation], value: str | int | None, of_key: str) -> None:
+def _print_order(out: Console, order: Sequence[Operation], value: Value, of_key: str) -> None:
     """Print the end of an order, and the value after it."""
     if not order:
         put(out, f"At first the value{of_key} is {shown(value)}.", 0)

@@ -12,12 +12,22 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.report.check import print_verdict_on_file, put
+from ionian.report.files import labelled, print_file_caveats
 from ionian.report.recording import Divergence, Event, Recording
+from model_check.behaviour.caveats import Caveat
+from model_check.behaviour.inputs.file import cut_off_caveat
 from model_check.behaviour.wording import counted, duration
 from model_check.traces.monitor.rules import MonitorReport
 from model_check.traces.raft_rules import NAMED, OFTEN
 from model_check.traces.reasons import guard_text
-from model_check.traces.verdict import InvalidLine, Result, by_kind
+from model_check.traces.verdict import (
+    CLIENTS_NOT_CHECKED,
+    NOT_ALL_TRIED,
+    NOT_SEEN,
+    InvalidLine,
+    Result,
+    by_kind,
+)
 from spec.raft import Raft
 
 _LONGEST_SHOWN = 360
@@ -29,11 +39,7 @@ def print_trace_result(out: Console, result: Result) -> None:
     """Print the report on one trace: first the reason, then the verdict, then the next useful command."""
     at, took = result.invalid_line, duration(result.seconds)
     if at is None:
-        cut = f"; line {result.cut_off_line} is cut off and was not checked" if result.cut_off_line else ""
-        print_verdict_on_file(out, result.verdict, f"{result.file}: {counted(result.events, 'event')} match the spec{cut} ({took})")
-        if result.monitor is not None:
-            put(out, monitor_summary(result.monitor), 0)
-        _print_skipped(out, result)
+        _print_valid(out, result, took)
         return
     if result.invalid_lines:
         _print_kinds(out, result, took)
@@ -41,20 +47,35 @@ def print_trace_result(out: Console, result: Result) -> None:
     _print_invalid_line(out, result, at)
     where = f"at line {at.line} of {result.file}, after {counted(result.valid_events, 'valid event')} ({took})"
     print_verdict_on_file(out, result.verdict, where if result.verdict == "invalid" else f"the search limit was reached {where}")
-    _print_skipped(out, result)
-    purpose, command = _next_command(result, at)
-    out.print(Text(f"next: {purpose}\n  {command}", style="dim"), soft_wrap=True)
+    print_file_caveats(out, (caveat for caveat in result.caveats if caveat != NOT_ALL_TRIED))
+    _print_next(out, _next_command(result, at))
 
 
-def _print_skipped(out: Console, result: Result) -> None:
-    if result.skipped:
-        put(out, f"skipped: {result.skipped}", 0)
+def _print_valid(out: Console, result: Result, took: str) -> None:
+    """Print the verdict, and its caveats but the one that all traces share (`print_not_covered`)."""
+    cut = [c for c in result.caveats if c == cut_off_caveat(result.cut_off_line or 0)]
+    found = "; ".join([f"{counted(result.events, 'event')} match the spec", *map(str, cut)])
+    print_verdict_on_file(out, result.verdict, f"{result.file}: {found} ({took})")
+    if result.monitor is not None:
+        put(out, _monitor_line(result.monitor, result.caveats), 0)
+    print_file_caveats(out, (caveat for caveat in _own_caveats(result) if caveat not in cut))
 
 
-def monitor_summary(report: MonitorReport) -> str:
+def _own_caveats(result: Result) -> list[Caveat]:
+    """The caveats that neither the monitor's line nor `print_not_covered` shows."""
+    return [c for c in result.caveats if c.what != NOT_SEEN and c != CLIENTS_NOT_CHECKED]
+
+
+def _print_next(out: Console, advice: tuple[str, str] | None) -> None:
+    if advice is not None:
+        purpose, command = advice
+        out.print(Text(f"next: {purpose}\n  {command}", style="dim"), soft_wrap=True)
+
+
+def _monitor_line(report: MonitorReport, caveats: Sequence[Caveat]) -> str:
     """What a quiet safety monitor has seen, and what not."""
     seen = f"monitor: safe with {counted(report.leaders, 'leader')}, up to commit index {report.commit_index:,}"
-    return f"{seen}; not seen: {', '.join(report.not_seen)}" if report.not_seen else seen
+    return "; ".join([seen, *(str(caveat) for caveat in caveats if caveat.what == NOT_SEEN)])
 
 
 def _print_harm(out: Console, result: Result) -> None:
@@ -80,9 +101,10 @@ def _print_kinds(out: Console, result: Result, took: str) -> None:
     _print_harm(out, result)
     found = f"{counted(len(result.invalid_lines), 'line')} of {counted(len(kinds), 'kind')} in {result.file} ({took})"
     print_verdict_on_file(out, result.verdict, found)
-    _print_skipped(out, result)
-    command = _piped(result.file, f"sed -n {result.invalid_lines[0].line}p")
-    out.print(Text(f"next: see the first one\n  {command}", style="dim"), soft_wrap=True)
+    print_file_caveats(out, result.caveats)
+    if not result.is_document:
+        command = _piped(result.file, f"sed -n {result.invalid_lines[0].line}p")
+        _print_next(out, ("see the first one", command))
 
 
 def _piped(file: str, command: str) -> str:
@@ -106,7 +128,7 @@ def _numbers(lines: Sequence[InvalidLine]) -> str:
 
 def print_not_covered(out: Console) -> None:
     """Print what valid traces do not show, and how to check it."""
-    out.print(Text("Not checked: whether clients are served, and what they read (ionian linearize)."))
+    out.print(Text(f"{CLIENTS_NOT_CHECKED}."))
 
 
 def _print_invalid_line(out: Console, result: Result, at: InvalidLine) -> None:
@@ -122,16 +144,18 @@ def _print_invalid_line(out: Console, result: Result, at: InvalidLine) -> None:
         put(out, f"guard: {guard_text(at.reason.conjunct)}, {at.reason.place}", 2)
     if at.state:
         put(out, f"state of {at.node} before: {', '.join(f'{name} {value}' for name, value in at.state)}", 2)
-    if at.presumed:
-        put(out, "Not all combinations of explanations for earlier lines were tried: the others seem unrelated to this line.", 0, style="yellow")
+    if NOT_ALL_TRIED in result.caveats:
+        put(out, f"{NOT_ALL_TRIED}.", 0, style="yellow")
     out.print()
 
 
-def _next_command(result: Result, at: InvalidLine) -> tuple[str, str]:
+def _next_command(result: Result, at: InvalidLine) -> tuple[str, str] | None:
     """The next useful command: a run that breaks the cluster without the rule, or the node's lines before this one."""
     rule = next((name for _, name in Raft.ir.rules if NAMED[name] == at.reason.rule), None)
     if rule is not None:
         return "see what goes wrong without this rule", f'ionian break raft --rule "{rule}"'
+    if result.is_document:
+        return None  # tools for lines would not show whole events
     node = re.search(r'"(?:node|nid)": ?(?:"[^"]*"|\d+[,}])', result.text)
     lines = _piped(result.file, f"head -n {at.line}")
     return f"see what {at.node} did just before", f"{lines} | grep -F {shlex.quote(node[0] if node else '')} | tail -n {_LINES_SHOWN}"
@@ -144,13 +168,12 @@ def recording_of(result: Result) -> Recording:
     events = {line: Event(f"line {line}", _summary(_fields(found)), _shown(found)) for line, found in result.fields.items()}
     subject, divergence = f"{counted(result.events, 'event')} match the spec", None
     if result.monitor is not None:
-        subject += f"; {monitor_summary(result.monitor)}"
+        subject += f"; {_monitor_line(result.monitor, result.caveats)}"
     if at is not None:
         logged = {name: json.dumps(value, ensure_ascii=False).strip('"') for name, value in _fields(result.fields[at.line]).items()}
         values = tuple((name, value, logged.get(name, "")) for name, value in at.state)
         subject, divergence = f"at line {at.line}", Divergence(events[at.line], f"{at.reason.why}.", at.reason.rule, values, f"{at.node} in the spec, before")
-    if result.skipped:
-        subject += f"; skipped: {result.skipped}"
+    subject = "; ".join([subject, *map(labelled, _own_caveats(result))])
     if result.left_out:
         subject += f"; the spec's logs and indexes leave out {result.left_out:,} entries that no line shows"
     names = {f"n{i}": name for i, name in enumerate(result.nodes, start=1)}

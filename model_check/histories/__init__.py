@@ -14,6 +14,8 @@ Also in this folder:
 
 - `history.py`: operations with their times.
 - `times.py`: reads times without rounding.
+- `values.py`, `keys.py`: reads values and keys; asks which field is the key.
+- `clock.py`, `client_order.py`: doubts about times that make operations overlap.
 - `checker.py`: checks key by key, within a time limit.
 - `timeouts.py`: refutes histories with many unknown outcomes.
 - `first_value.py`: the value of a key before its history.

@@ -4,19 +4,25 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
-from model_check.behaviour.gate import Grounds, objection
-from model_check.histories.explain import NonLinearizable, explain
-from model_check.histories.first_value import FirstValue, observed_first_value, possible_models
+from model_check.behaviour.caveats import Caveat
+from model_check.behaviour.gate import Grounds, caveats_of, objection
+from model_check.behaviour.inputs.file import caveats_of_reading
+from model_check.behaviour.verdict import Judged
+from model_check.histories import first_value
+from model_check.histories.client_order import doubts_about_order
+from model_check.histories.explain import NonLinearizable, explain, gets_as_far
+from model_check.histories.first_value import FirstValue
 from model_check.histories.history import History, Operation, Value
 from model_check.histories.models import REFUSED, Model
 from model_check.histories.search import Stuck, Timeout
 from model_check.histories.timeouts import decide
 from spec.language import IonianError
 
+INTERRUPTED = "interrupted"
 Verdict = Literal["linearizable", "not_linearizable", "undecided"]
 
 
@@ -25,15 +31,40 @@ class CheckerError(IonianError):
 
 
 @dataclass(frozen=True)
-class Result:
-    """The verdict on a history.
+class Refutation:
+    """The operations on one key have no linearization. For each first value, a search got stuck."""
+
+    operations: Sequence[Operation]
+    stuck: Mapping[Model, Stuck]
+
+    def violation(self, deadline: float) -> NonLinearizable:
+        """The violation for the first value that gets furthest. Raises Timeout after the deadline."""
+        first, *others = sorted(self.stuck, key=lambda start: -self.stuck[start].returns)
+        latest = explain(self.operations, first, self.stuck[first], deadline)
+        for start in others:
+            if gets_as_far(latest, self.operations, start, deadline):
+                other = explain(self.operations, start, self.stuck[start], deadline)
+                latest = max(latest, other, key=self._rank)
+        return latest
+
+    def _rank(self, violation: NonLinearizable) -> tuple[float, float, bool]:
+        """A first value that no operation observes is preferred: it assumes nothing."""
+        is_observed = violation.model.observed(self.operations)(violation.model.initial)
+        return violation.operation.end, violation.operation.invoked, not is_observed
+
+
+@dataclass(frozen=True)
+class Result(Judged):
+    """The verdict on a history. It is true only if the history is linearizable.
 
     Attributes:
         seconds: The duration of the search.
         violation: The first response that does not fit, for the first key that is not linearizable; None if unknown.
         stopped: Why the verdict is undecided, or why `violation` is unknown.
         first_values: The values that keys had before the history began, as far as it was unknown and an operation shows it.
-        objection: Why a history without a violation is undecided: no operation has the outcome `ok`.
+        objection: Why a history without a violation is undecided: the first caveat that forbids green.
+        caveats: All that the verdict assumes or leaves out.
+        refutation: What is needed to locate the violation.
     """
 
     history: History
@@ -44,6 +75,8 @@ class Result:
     stopped: str = ""
     first_values: Sequence[FirstValue] = ()
     objection: str = ""
+    caveats: tuple[Caveat, ...] = ()
+    refutation: Refutation | None = field(default=None, repr=False, compare=False)
 
     @property
     def departure(self) -> NonLinearizable | None:
@@ -55,49 +88,105 @@ class Result:
         found = {"file": self.history.file, "verdict": self.verdict, "operations": len(self.history.operations), "seconds": round(self.seconds, 6)}
         if self.history.cut_off_line:
             found["cut_off_line"] = self.history.cut_off_line
+        found["first_values"] = [value.to_json() for value in self.first_values]
+        found["caveats"] = [caveat.to_json() for caveat in self.caveats]
         return found | self.history.skipped.to_json() | ({"objection": self.objection} if self.objection else {})
 
 
-def check_history(history: History, model: Model, timeout: float | None = None, *, existing_data: bool = False) -> Result:
-    """Check a history. The verdict is undecided after `timeout` seconds, or on KeyboardInterrupt.
+def check_history(
+    history: History, model: Model, timeout: float | None = None, *, existing_data: bool | None = False
+) -> Result:
+    """Check a history, and locate its violation. It all ends after `timeout` seconds, or on KeyboardInterrupt.
 
     With `existing_data`, each key may have had any value before the history began. Otherwise it had the first value of the model.
+    With None, the format decides, as in `ionian linearize`.
+    """
+    result = decide_history(history, model, timeout, existing_data=existing_data)
+    return located(result, timeout)
+
+
+def decide_history(
+    history: History, model: Model, timeout: float | None = None, *, existing_data: bool | None = False
+) -> Result:
+    """The verdict alone, as `check_history` gives it. `located` adds the violation.
 
     Keys with few operations come first, so that their violations are found before the time is spent on other keys.
     """
     started = time.monotonic()
     deadline = math.inf if timeout is None else started + timeout
-    verdict: Verdict = "undecided"
-    violation, stopped, refused = None, "", ""
-    first_values: list[FirstValue] = []
+    has_data = history.format == "ionian" if existing_data is None else existing_data
+    keys = _Keys(model, has_data, deadline)
+    refutation, stopped = None, ""
     try:
-        for operations in sorted(_by_key(history.operations).values(), key=len):
-            stuck: list[tuple[Model, Stuck]] = []
-            for start in possible_models(operations, model) if existing_data else [model]:
-                found = decide(operations, start, deadline)
-                if not isinstance(found, Stuck):
-                    confirm(found, operations, start)
-                    first_values += observed_first_value(found, start, model.initial)
-                    break
-                stuck.append((start, found))
-            else:
-                verdict = "not_linearizable"
-                violation = _latest([explain(operations, start, found, deadline) for start, found in stuck], operations)
-                break
-        else:
-            answered = sum(operation.outcome == "ok" for operation in history.operations)
-            refused = objection(Grounds(judged=answered, unit="response", checked=("linearizability",)))
-            verdict, stopped = "undecided" if refused else "linearizable", refused
+        parts = sorted(_by_key(history.operations).values(), key=len)
+        refutation = next(filter(None, map(keys.refute, parts)), None)
     except Timeout:
         stopped = f"stopped after the time limit of {timeout:g} s"
     except KeyboardInterrupt:
-        stopped = "interrupted"
-    return Result(history, model, verdict, time.monotonic() - started, violation, stopped, first_values, refused)
+        stopped = INTERRUPTED
+    caveats = caveats_of_reading(history.skipped, history.cut_off_line, history.is_renumbered)
+    if refutation is not None or stopped:
+        # Doubts say that too much was allowed. That cannot have caused a violation.
+        caveats += [doubt for doubt in history.doubts if doubt.effect == "note"]
+        verdict: Verdict = "undecided" if stopped else "not_linearizable"
+        result = Result(history, model, verdict, time.monotonic() - started, stopped=stopped)
+        return replace(result, caveats=tuple(caveats), refutation=refutation)
+    assumed = first_value.caveats_of_first_values(keys.first_values, are_declared=bool(existing_data))
+    grounds = Grounds(
+        judged=sum(operation.outcome == "ok" for operation in history.operations),
+        unit="response",
+        checked=("linearizability",),
+        caveats=(*caveats, *history.doubts, *keys.doubts, *assumed),
+    )
+    refused, seconds = objection(grounds), time.monotonic() - started
+    verdict = "undecided" if refused else "linearizable"
+    result = Result(history, model, verdict, seconds, None, refused, keys.first_values, refused)
+    return replace(result, caveats=caveats_of(grounds))
 
 
-def _latest(violations: Sequence[NonLinearizable], operations: Sequence[Operation]) -> NonLinearizable:
-    """The violation for the first value that gets furthest. If several do, prefer the one that no operation observes: it assumes nothing."""
-    return max(violations, key=lambda v: (v.operation.end, v.operation.invoked, not v.model.observed(operations)(v.model.initial)))
+def located(result: Result, timeout: float | None = None) -> Result:
+    """The result with the first response that does not fit. `timeout` includes its `seconds`."""
+    if result.refutation is None or result.violation is not None:
+        return result
+    started = time.monotonic() - result.seconds
+    violation, stopped = None, ""
+    try:
+        violation = result.refutation.violation(math.inf if timeout is None else started + timeout)
+    except Timeout:
+        stopped = f"stopped after the time limit of {timeout:.3g} s"
+    except KeyboardInterrupt:
+        stopped = INTERRUPTED
+    return replace(result, violation=violation, stopped=stopped, seconds=time.monotonic() - started)
+
+
+class _Keys:
+    """Checks the keys of a history one by one, and collects what their linearizations assume."""
+
+    def __init__(self, model: Model, has_data: bool, deadline: float) -> None:
+        self._model, self._has_data, self._deadline = model, has_data, deadline
+        self.first_values: list[FirstValue] = []
+        self.doubts: list[Caveat] = []
+
+    def refute(self, operations: Sequence[Operation]) -> Refutation | None:
+        """Why the operations on one key have no linearization; None if they have one."""
+        model = self._model
+        starts = first_value.modest_first(operations, model) if self._has_data else [model]
+        stuck: dict[Model, Stuck] = {}
+        for start in starts:
+            if time.monotonic() > self._deadline:  # a short search never looks at the clock
+                raise Timeout
+            found = decide(operations, start, self._deadline)
+            if isinstance(found, Stuck):
+                stuck[start] = found
+                continue
+            confirm(found, operations, start)
+            first = first_value.assumed_first_value(found, operations, start, model.initial, [*stuck])
+            self.first_values += [first] if first else []
+            if not any(doubt.effect == "not_green" for doubt in self.doubts):
+                # Another first value must not help here: the verdict would not name it.
+                self.doubts = doubts_about_order(found, operations, start, self._deadline) or self.doubts
+            return None
+        return Refutation(operations, stuck)
 
 
 def _by_key(operations: Sequence[Operation]) -> dict[str | None, list[Operation]]:

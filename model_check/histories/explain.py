@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import math
+import time
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from model_check.histories.history import Operation
 from model_check.histories.models import Model
-from model_check.histories.search import OutOfSteps, Search, Stuck
+from model_check.histories.search import OutOfSteps, Search, Stuck, Timeout
 from model_check.histories.timeouts import decide
 
 _STEPS = 20_000
@@ -39,6 +40,8 @@ def explain(operations: Sequence[Operation], model: Model, stuck: Stuck, deadlin
     # Every prefix of a linearizable history is linearizable. The search looks ahead, so it may give up early, but never late.
     good, bad, stride = stuck.returns, len(returns), 1
     while bad - good > 1:
+        if time.monotonic() > deadline:  # a short search never looks at the clock
+            raise Timeout
         middle = min(good + stride, (good + bad) // 2)  # mostly, the very next response is the one
         stride *= 4
         if isinstance(decide(_prefix(operations, returns[:middle]), model, deadline), Stuck):
@@ -55,6 +58,15 @@ def explain(operations: Sequence[Operation], model: Model, stuck: Stuck, deadlin
         before = decide(_prefix(operations, returns[:good]), model, deadline)
         orders = () if isinstance(before, Stuck) else (before,)
     return NonLinearizable(model, returns[good], orders)
+
+
+def gets_as_far(
+    violation: NonLinearizable, operations: Sequence[Operation], model: Model, deadline: float
+) -> bool:
+    """Whether all responses before those at the time of a violation fit another first value, too."""
+    earlier = [o for o in operations if o.end < violation.operation.end]
+    prefix = _prefix(operations, sorted(earlier, key=lambda o: o.end))
+    return not isinstance(decide(prefix, model, deadline), Stuck)
 
 
 def _prefix(operations: Sequence[Operation], returns: Sequence[Operation]) -> list[Operation]:

@@ -8,10 +8,12 @@ and one value that occurs nowhere in the history stands for them.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
 
-from model_check.histories.history import Operation, Value
+from model_check.behaviour.caveats import Caveat
+from model_check.behaviour.wording import counted
+from model_check.histories.history import Operation, Value, shown
 from model_check.histories.models import Model
 
 UNOBSERVED = "(first value)"
@@ -20,11 +22,29 @@ UNOBSERVED = "(first value)"
 
 @dataclass(frozen=True)
 class FirstValue:
-    """A key had this value before the history began, as `operation` shows."""
+    """A key had this value before the history began, as `operation` shows.
+
+    Attributes:
+        creator: An update in the history that creates this value, too. Then the assumption may hide
+            a fault: the update took effect twice, too early, or although it failed.
+        is_known: False if the history only shows that the key had some value.
+    """
 
     key: str | None
     value: Value
     operation: Operation
+    creator: Operation | None = None
+    is_known: bool = True
+
+    def __str__(self) -> str:
+        name = "the register" if self.key is None else f"key {shown(self.key)}"
+        held = shown(self.value) if self.is_known else "some value"
+        return f"{name} held {held} before the history began ({self.operation.place})"
+
+    def to_json(self) -> dict[str, object]:
+        """An entry of the list `first_values` in JSON."""
+        value = {"value": self.value} if self.is_known else {}
+        return {"key": self.key, **value, "line": self.operation.line}
 
 
 def possible_models(operations: Sequence[Operation], model: Model) -> list[Model]:
@@ -41,8 +61,51 @@ def possible_models(operations: Sequence[Operation], model: Model) -> list[Model
     return [model.with_first_value(value) for value in (*needed, unobserved, *(value for value in found if value not in needed))]
 
 
-def observed_first_value(order: Sequence[Operation], model: Model, without_data: Value) -> list[FirstValue]:
-    """The first value of a linearization. None if no operation observed it, or if the key had no data."""
-    if model.initial == without_data or not model.observed(order)(model.initial):
-        return []
-    return [FirstValue(order[0].key, model.initial, next((o for o in order if model.required(o)), order[0]))]
+def modest_first(operations: Sequence[Operation], model: Model) -> list[Model]:
+    """The possible models. No data comes first, and values that an update creates come last."""
+    creator = _creators(operations, model)
+    starts = possible_models(operations, model)
+    return sorted(starts, key=lambda m: (m.initial != model.initial, creator(m.initial) is not None))
+
+
+def _creators(operations: Sequence[Operation], model: Model) -> Callable[[Value], Operation | None]:
+    """For a value, an update that creates it if it takes effect, whatever its client was told."""
+    updates = {(o.function, o.arguments): o for o in reversed(operations) if o.function != model.read}
+    sources = model.sources(replace(o, result=None) for o in updates.values())
+
+    def creator(value: Value) -> Operation | None:
+        found = (updates[source.update] for source in sources(value))
+        return min(found, key=lambda o: o.line, default=None)
+
+    return creator
+
+
+def assumed_first_value(
+    order: Sequence[Operation],
+    operations: Sequence[Operation],
+    start: Model,
+    without_data: Value,
+    refuted: Sequence[Model],
+) -> FirstValue | None:
+    """What a linearization from `start` assumes, after the `refuted` first values did not fit."""
+    if start.initial == without_data or not order:
+        return None
+    if start.observed(order)(start.initial):
+        witness = next((o for o in order if start.required(o)), order[0])
+        creator = _creators(operations, start)(start.initial)
+        return FirstValue(witness.key, start.initial, witness, creator)
+    if any(other.initial == without_data for other in refuted):
+        return FirstValue(order[0].key, start.initial, order[0], is_known=False)
+    return None
+
+
+def caveats_of_first_values(found: Sequence[FirstValue], *, are_declared: bool) -> Iterator[Caveat]:
+    """What a verdict assumes. A doubtful value rules out green, unless the user has declared data."""
+    doubtful = [] if are_declared else [value for value in found if value.creator is not None]
+    if doubtful and (creator := doubtful[0].creator) is not None:
+        what = f"{doubtful[0]}, but {creator} (line {creator.line}) explains that value, too"
+        fix = "if there was data, add --first-values unknown; if not, --first-values empty"
+        yield Caveat("assumed", what, fix=fix, effect="not_green")
+    if plain := [value for value in found if are_declared or value.creator is None]:
+        others = f", and {counted(len(plain) - 1, 'other key')} had a value, too" if plain[1:] else ""
+        yield Caveat("assumed", f"{plain[0]}{others}")

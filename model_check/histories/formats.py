@@ -6,35 +6,44 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, Final, Protocol
 
+from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.input_lines import BadLine, InputError, at_its_place
 from model_check.behaviour.inputs.detection import Format, detect, field_pattern, names_pattern
 from model_check.behaviour.inputs.file import InputFile, as_file, readable
 from model_check.behaviour.inputs.log_lines import Fields, Records
 from model_check.behaviour.inputs.spelling import NOTE, as_flag, as_integer, as_word, known_fields
-from model_check.histories.history import Fault, History, Operation, Value, shown
-from model_check.histories.jepsen import paired, read_value
-from model_check.histories.jepsen_files import logged_events, stored_events
+from model_check.behaviour.inputs.surroundings import Sorted, flattened, sorted_fields
+from model_check.histories.clock import check_units, doubts_about_clock
+from model_check.histories.history import Fault, History, Operation, shown
+from model_check.histories.jepsen import paired
+from model_check.histories.jepsen_files import json_events, logged_events, stored_events
+from model_check.histories.keys import KeyField
 from model_check.histories.models import Model
-from model_check.histories.times import ExactTime, exact_number, read_time
+from model_check.histories.times import exact_number, read_time
+from model_check.histories.values import KeyNames, read_value
 
 MOST_OPERATIONS = 1_000_000
 
 Lines = Iterable[tuple[int, str]]
 
 
-def read_history(path: Path, format_name: str | None, model: Model) -> History:
+def read_history(
+    path: Path, format_name: str | None, model: Model, *, key_field: str | None = None
+) -> History:
     """Read the history in a file, or on standard input if the path is `-`. Without a format name, the contents decide.
 
+    `key_field` names the field with the keys, if that is not `key`; "none" says that there is none.
     Raises InputError if the file is unreadable or malformed, or if an operation does not belong to the model.
     """
     operations, faults = [], []
     with at_its_place(path) as name, readable(path) as file:
         format_name = _format_of(file, format_name)
-        for operation in FORMATS[format_name](file):
+        keys = KeyField(key_field)
+        for operation in FORMATS[format_name](file, keys):
             if isinstance(operation, Fault):
                 faults.append(operation)
                 continue
@@ -45,11 +54,22 @@ def read_history(path: Path, format_name: str | None, model: Model) -> History:
             if len(operations) > MOST_OPERATIONS:
                 raise BadLine(operation.line, f"more than {MOST_OPERATIONS:,} operations; split the history by key")
         file.check_complete()
-    if not operations:
-        others = f", only {file.skipped}" if file.skipped.lines else ""
-        raise InputError(f"the file has no operations{others}; is it complete?", name)
-    operations.sort(key=lambda o: (o.line, o.invoked))
-    return History(name, operations, faults, format_name, file.skipped, file.cut_off)
+        if not operations:
+            others = f", only {file.skipped}" if file.skipped.lines else ""
+            raise InputError(f"the file has no operations{others}; is it complete?", name)
+        operations.sort(key=lambda o: (o.line, o.invoked))
+        keys.check()
+        check_units(operations)
+    doubts = (*doubts_about_clock(operations), *_doubts_about_end(file))
+    reading = file.skipped, file.cut_off, file.is_renumbered, doubts
+    return History(name, operations, faults, format_name, *reading)
+
+
+def _doubts_about_end(file: InputFile) -> list[Caveat]:
+    if file.may_be_cut_off is None:
+        return []
+    what = f"the number at the end of line {file.may_be_cut_off} is complete; no line break follows"
+    return [Caveat("assumed", what)]
 
 
 def _format_of(file: InputFile, named: str | None) -> str:
@@ -62,17 +82,24 @@ def _format_of(file: InputFile, named: str | None) -> str:
     return named or own
 
 
-def _jepsen(lines: Lines) -> Iterator[Operation | Fault]:
-    """The log of a test, or its history in EDN."""
-    file = as_file(lines)
-    is_edn = detect(file, among=(Format.EDN, Format.JEPSEN_LOG)) is Format.EDN
-    return paired(stored_events(file) if is_edn else logged_events(file))
+def _jepsen(lines: Lines, keys: KeyField | None = None) -> Iterator[Operation | Fault]:
+    """The log of a test, or its history in EDN or JSON."""
+    file, keys = as_file(lines), keys or KeyField()
+    match detect(file, among=(Format.EDN, Format.JEPSEN_JSON, Format.JEPSEN_LOG)):
+        case Format.EDN:
+            events = stored_events(file, keys.name or "")
+        case Format.JEPSEN_JSON:
+            events = json_events(file, keys.name or "")
+        case _:
+            events = logged_events(file)
+    return paired(events, keys, file.skipped_fields)
 
 
 _REQUIRED: Final = frozenset(("client", "operation", "arguments", "invoked", "outcome"))
 _OF_OPERATIONS: Final = _REQUIRED | {"key", "returned", "result", NOTE}
 _OF_FAULTS: Final = frozenset(("fault", "at", "until", NOTE))
 _OUTCOMES: Final = ("ok", "fail", "unknown")
+_READS: Final = ("read", "get")
 
 
 def _is_record(found: Fields) -> bool:
@@ -85,31 +112,73 @@ _PIECES += names_pattern("operation", "invoked", "outcome")
 _RECORDS = Records(_is_record, re.compile(_PIECES, re.IGNORECASE), _OF_OPERATIONS - {NOTE}, exact_number)
 
 
-def _ionian(lines: Lines) -> Iterator[Operation | Fault]:
+def _ionian(lines: Lines, keys: KeyField | None = None) -> Iterator[Operation | Fault]:
     """One JSON object for each operation or fault, in any order."""
-    file = as_file(lines)
-    with_key = may_hide_key = 0
+    file, keys = as_file(lines), keys or KeyField()
+    names, mixture = KeyNames("key"), _Mixture()
     for line, found in _RECORDS.of_file(file):
-        names = set(map(str.lower, found))
-        is_fault = "fault" in names and names.isdisjoint(("operation", "invoked"))
-        data = known_fields(line, found, _OF_FAULTS if is_fault else _OF_OPERATIONS, file.skipped_fields)
-        if missing := sorted(({"at"} if is_fault else _REQUIRED) - names):
-            raise BadLine(line, f"missing field{'s' * (len(missing) > 1)} {', '.join(missing)}")
-        if is_fault:
-            yield _ionian_fault(line, data)
+        own = set(map(str.lower, found))
+        if "fault" in own and own.isdisjoint(("operation", "invoked")):
+            yield _ionian_fault(line, known_fields(line, found, _OF_FAULTS, file.skipped_fields))
             continue
-        operation = _ionian_operation(line, data)
-        if len(data) < len(found) and "result" not in data and (operation.function, operation.outcome) == ("read", "ok"):
-            # One of the other fields may be meant.
+        fields = sorted_fields(line, found, _OF_OPERATIONS, file.skipped_fields, keys.name or "")
+        data = fields.known
+        if missing := sorted(_REQUIRED - data.keys()):
+            raise BadLine(line, f"missing field{'s' * (len(missing) > 1)} {', '.join(missing)}")
+        is_answered = as_word(data["outcome"], _OUTCOMES) == "ok"
+        key = keys.key(line, data.get("key"), _may_hold_key(fields, keys), counts=is_answered)
+        operation = _ionian_operation(line, data, names.of(line, key))
+        if "result" not in data and is_answered and operation.function in _READS:
+            # Go's `omitempty` leaves out 0, "" and null alike.
             raise BadLine(line, "missing field result; write what the read returned, or null")
-        with_key = with_key or (line if operation.key is not None else 0)
-        may_hide_key = may_hide_key or (line if len(data) < len(found) and "key" not in data else 0)
-        if with_key and may_hide_key:
-            raise BadLine(may_hide_key, f"missing field key, which line {with_key} has; write the key, or null")
+        if keys.name is None:
+            mixture.add(operation, fields)
         yield operation
+    mixture.check_end()
+
+
+def _may_hold_key(fields: Sorted, keys: KeyField) -> Fields:
+    """The skipped fields. The note is the user's own, unless it is plainly meant."""
+    if NOTE not in fields.known:
+        return fields.others
+    noted = flattened([(NOTE, fields.known[NOTE])])
+    return fields.others | {name: v for name, v in noted if name in (keys.name, f"{NOTE}.key")}
+
+
+class _Mixture:
+    """Operations without the field `key`, among others with it.
+
+    They form an object of their own, as Go's `omitempty` leaves out the key 0. But they may belong
+    to another object if they have skipped fields, or if they all are reads.
+    """
+
+    def __init__(self) -> None:
+        self._with_key = self._may_hide_key = self._without = 0
+        self._has_updates = False
+
+    def add(self, operation: Operation, fields: Sorted) -> None:
+        """Note the next operation. Raises BadLine."""
+        if operation.key is not None:
+            self._with_key = self._with_key or operation.line
+        elif "key" not in fields.known:
+            self._without = self._without or operation.line
+            self._may_hide_key = self._may_hide_key or (operation.line if fields.others else 0)
+        self._has_updates |= operation.key is None and operation.function not in _READS
+        self._refuse(self._may_hide_key)
+
+    def check_end(self) -> None:
+        """Raise BadLine if only reads lack the key."""
+        self._refuse(0 if self._has_updates else self._without)
+
+    def _refuse(self, line: int) -> None:
+        if line and self._with_key:
+            fix = "write the key, or null"
+            raise BadLine(line, f"missing field key, which line {self._with_key} has; {fix}")
 
 
 def _ionian_fault(line: int, data: dict[str, Any]) -> Fault:
+    if "at" not in data:
+        raise BadLine(line, "missing field at")
     if not isinstance(data["fault"], str):
         raise BadLine(line, 'fault must be a string, such as "n2 down"')
     at, until = read_time(line, "at", data["at"]), read_time(line, "until", data.get("until", data["at"]))
@@ -118,19 +187,15 @@ def _ionian_fault(line: int, data: dict[str, Any]) -> Fault:
     return Fault(data["fault"], at, until)
 
 
-def _value(line: int, value: Any) -> Value:
-    """A value. `1.0` is the number 1, but `"1"` stays a text."""
-    return read_value(line, value if isinstance(value, str | ExactTime) else as_integer(value))
-
-
-def _ionian_operation(line: int, data: dict[str, Any]) -> Operation:
-    client, function, key, outcome = data["client"], data["operation"], data.get("key"), as_word(data["outcome"], _OUTCOMES)
+def _ionian_operation(line: int, data: dict[str, Any], key: str | None) -> Operation:
+    client, function = data["client"], data["operation"]
+    outcome = as_word(data["outcome"], _OUTCOMES)
     client = as_integer(client) if isinstance(client, float) else client
     arguments = [] if data["arguments"] is None else data["arguments"]
     if isinstance(client, bool) or not isinstance(client, (int, str)):
         raise BadLine(line, "client must be a number or a string")
-    if not isinstance(function, str) or not isinstance(key, (str, type(None))):
-        raise BadLine(line, "operation must be a string, and key a string or null")
+    if not isinstance(function, str):
+        raise BadLine(line, "operation must be a string")
     if outcome not in _OUTCOMES:
         raise BadLine(line, "outcome must be ok, fail or unknown")
     if not isinstance(arguments, list):
@@ -139,20 +204,28 @@ def _ionian_operation(line: int, data: dict[str, Any]) -> Operation:
     if outcome == "ok":
         returned = read_time(line, "returned", data.get("returned"))
         if returned < invoked:
-            raise BadLine(line, "the operation returned before it was invoked: returned is less than invoked")
+            why = "returned is less than invoked; write both as times of one clock, in one unit"
+            raise BadLine(line, f"the operation returned before it was invoked: {why}")
     function = function.lower()
     result = as_flag(data.get("result")) if function == "cas" else data.get("result")
     return Operation(
         client=shown(client) if isinstance(client, str) else str(client),
         function=function,
         key=key,
-        arguments=tuple(_value(line, value) for value in arguments),
+        arguments=tuple(read_value(line, value) for value in arguments),
         outcome=outcome,
-        result=result if isinstance(result, bool) else _value(line, result),
+        result=result if isinstance(result, bool) else read_value(line, result),
         invoked=invoked,
         returned=returned,
         line=line,
     )
 
 
-FORMATS: Final[Mapping[str, Callable[[Lines], Iterator[Operation | Fault]]]] = {"jepsen": _jepsen, "kv": _jepsen, "ionian": _ionian}
+class Decoder(Protocol):
+    """Reads the lines of one format."""
+
+    def __call__(self, lines: Lines, keys: KeyField | None = None) -> Iterator[Operation | Fault]:
+        """The operations and the faults. Raises BadLine."""
+
+
+FORMATS: Final[Mapping[str, Decoder]] = {"jepsen": _jepsen, "kv": _jepsen, "ionian": _ionian}

@@ -8,9 +8,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 
+from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.inputs.file import Skipped
 
-Value: TypeAlias = "str | int | None"
+Value: TypeAlias = "str | int | float | None"
 Outcome: TypeAlias = Literal["ok", "fail", "unknown"]
 
 
@@ -74,6 +75,10 @@ class History:
     skipped: Skipped = field(default_factory=Skipped)
     cut_off_line: int | None = None
     """The number of an incomplete last line, which is left out."""
+    is_renumbered: bool = False
+    """Whether events share a line of the file, so that `line` counts events."""
+    doubts: Sequence[Caveat] = ()
+    """What the reader has found doubtful, such as the clock."""
 
 
 def shown(value: Value, longest: int = 60) -> str:

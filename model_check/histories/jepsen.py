@@ -10,9 +10,11 @@ from dataclasses import replace
 from typing import Final
 
 from model_check.behaviour.input_lines import BadLine
-from model_check.histories.edn import Edn, Keyword
+from model_check.histories.edn import Edn
 from model_check.histories.history import Fault, Operation, Outcome, Value
 from model_check.histories.jepsen_files import NEMESIS, Event
+from model_check.histories.keys import KeyField
+from model_check.histories.values import KeyNames, read_value
 
 _OUTCOMES: Final[Mapping[str, Outcome]] = {"ok": "ok", "fail": "fail", "info": "unknown"}
 _READS: Final = ("read", "get")
@@ -20,14 +22,16 @@ _OF_A_MUTEX: Final[Mapping[str, list[Edn]]] = {"acquire": [None, "held"], "relea
 _ENDS_OF_FAULTS: Final = ("stop", "heal", "resume", "recover")
 
 
-def paired(events: Iterable[Event]) -> Iterator[Operation | Fault]:
+def paired(
+    events: Iterable[Event], key_field: KeyField, skipped: dict[str, None]
+) -> Iterator[Operation | Fault]:
     """The operations and faults. An operation without a completion has an unknown outcome.
 
     The time of an event is its line, or later if a line has several events.
     """
     pending: dict[str, tuple[Event, Operation]] = {}
     faults: list[Fault] = []
-    keys = _Keys()
+    keys = _Keys(key_field, skipped)
     time = 0
     for event in events:
         time = max(time + 1, event.line)
@@ -53,16 +57,21 @@ def paired(events: Iterable[Event]) -> Iterator[Operation | Fault]:
 class _Keys:
     """The keys of a history. Either all operations have one, or none."""
 
-    def __init__(self) -> None:
+    def __init__(self, field: KeyField, skipped: dict[str, None]) -> None:
+        self._field, self._skipped = field, skipped
+        self._names = KeyNames(":key")
         self._first: dict[str | None, Event] = {}
 
     def name_of(self, event: Event) -> str | None:
-        if isinstance(event.key, bool) or not isinstance(event.key, int | str | None):
-            raise BadLine(event.line, ":key must be a string, an integer or a keyword")
-        name = None if event.key is None else str(event.key)
-        same = self._first.setdefault(name, event)
-        if type(same.key) is not type(event.key):
-            raise BadLine(event.line, f"the key differs from that of line {same.line} only in its type")
+        others = event.others
+        if event.function in _OF_A_MUTEX and event.value is not None:
+            # Some tests name the lock here, and others its owner.
+            others = {**others, "value": event.value}
+            if self._field.name != "value":
+                self._skipped["value"] = None
+        key = self._field.key(event.line, event.key, others, counts=True)
+        name = self._names.of(event.line, key)
+        self._first.setdefault(name, event)
         if None in self._first and len(self._first) > 1:
             other = next(iter(self._first.values())).line
             raise BadLine(event.line, f"only one of lines {other} and {event.line} has a key; write [KEY VALUE] in all or none")
@@ -115,10 +124,3 @@ def _note_fault(faults: list[Fault], event: Event, time: int) -> None:
         faults.append(Fault(str(text) or event.function, at, None))
     elif faults:
         faults[-1] = replace(faults[-1], until=time)
-
-
-def read_value(line: int, value: object) -> Value:
-    """A value that a register or a key may hold, as far as this is known without the model."""
-    if value is None or (isinstance(value, int | str) and not isinstance(value, bool | Keyword)):
-        return value
-    raise BadLine(line, "a value must be an integer, a string or nothing (nil, null)")

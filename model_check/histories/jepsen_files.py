@@ -1,15 +1,20 @@
-"""Finds the events in the files of Jepsen, Knossos and Maelstrom: maps in EDN, or lines of a log."""
+"""Finds the events in the files of Jepsen, Knossos and Maelstrom: EDN, JSON, or lines of a log."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping
+from copy import copy
+from dataclasses import dataclass, field
 
 from model_check.behaviour.input_lines import BadLine
+from model_check.behaviour.inputs.detection import field_pattern, names_pattern
 from model_check.behaviour.inputs.file import InputFile, check_text
-from model_check.behaviour.inputs.spelling import known_fields
+from model_check.behaviour.inputs.log_lines import Fields, Records
+from model_check.behaviour.inputs.spelling import as_integer
+from model_check.behaviour.inputs.surroundings import sorted_fields
 from model_check.histories.edn import CLOSING, Edn, EdnError, Keyword, Reader, Unfinished
+from model_check.histories.times import exact_number
 
 NEMESIS = "nemesis"
 
@@ -26,12 +31,18 @@ _LOGGED_REMAINS = re.compile(
     rf"(?:^|{_LOGGER})\d+\s+:|{_LOGGER}\d+$|(?<!:type ){_TYPE}\s+:(?:read|write|cas|get|put|append)\b"
     r"|\t:(?:read|write|cas|get|put|append)\t"
 )
+_BEGUN = re.compile(rf"(?:^|{_LOGGER}|\s)\d+(?:\s+:[\w-]*){{0,2}}$")
 _MAP = re.compile(r"(?:#[\w./]{1,80}\s*)?\{\s*:")
 _COLLECTION = re.compile(r"[\[(](?:\s|;.*)*+[{#\])]")
 _MAP_REMAINS = re.compile(r":(?:process|type|f|value|time|index)\b|^\{|^[^{]*\}")
 _REQUIRED = frozenset(("process", "type", "f"))
 _KEYS = _REQUIRED | {"key", "value"}
 _OF_JEPSEN = frozenset(("index", "time", "error", "exception"))
+_NO_EVENT = {
+    False: "not an event; expected {:process 0, :type :invoke, :f :read, :value nil}",
+    True: 'not an event; expected {"process": 0, "type": "invoke", "f": "read", "value": null}',
+}
+"""For EDN, and for JSON."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,16 +55,19 @@ class Event:
     function: str
     key: Edn
     value: Edn
+    others: Mapping[str, object] = field(default_factory=dict)
+    """The fields that the format does not have."""
 
 
 def logged_events(file: InputFile) -> Iterator[Event]:
     """The lines `PROCESS :TYPE :FUNCTION VALUE`, with any prefix, and perhaps an error at the end."""
     has_any = False
     for line, text in file:
+        text = _COLOUR.sub("", text)
         try:
-            event = _logged_event(line, _COLOUR.sub("", text))
+            event = _logged_event(line, text)
         except BadLine:
-            if not has_any or line != file.unended:
+            if not (has_any and line == file.unended and _lacks_only_its_end(text)):
                 raise
             file.cut_off = line
             continue
@@ -61,7 +75,21 @@ def logged_events(file: InputFile) -> Iterator[Event]:
             file.skip(line)
         else:
             has_any = True
+            if line == file.unended and type(event.value) is int and text[-1].isdigit():
+                file.may_be_cut_off = line
             yield event
+
+
+def _lacks_only_its_end(text: str) -> bool:
+    """Whether a killed process can have left this line. Any other damage is an error."""
+    found = _LOGGED.search(text)
+    if found is None:
+        return _BEGUN.search(text) is not None
+    try:
+        Reader(found[4]).form()
+    except EdnError as error:
+        return isinstance(error, Unfinished)
+    return False
 
 
 def _logged_event(line: int, text: str) -> Event | None:
@@ -80,19 +108,37 @@ def _logged_event(line: int, text: str) -> Event | None:
         raise BadLine(line, f"cannot be read: {error}") from None
 
 
-def stored_events(file: InputFile) -> Iterator[Event]:
+def stored_events(file: InputFile, key_field: str = "") -> Iterator[Event]:
     """The maps of a `history.edn`: one after the other, or in a vector or a list."""
+    return _events(_forms(file), file, key_field, is_json=False)
+
+
+def json_events(file: InputFile, key_field: str = "") -> Iterator[Event]:
+    """The objects of a `history.json`: one in each line, or in an array."""
+    return _events(_RECORDS.of_file(file), file, key_field, is_json=True)
+
+
+def _events(
+    forms: Iterable[tuple[int, Edn]], file: InputFile, key_field: str, *, is_json: bool
+) -> Iterator[Event]:
     last_index = -1
-    for line, form in _forms(file):
+    for line, form in forms:
         if not isinstance(form, dict):
-            raise _no_event(line)
-        own = {name: value for name, value in form.items() if name not in _OF_JEPSEN}
+            raise BadLine(line, _NO_EVENT[is_json])
         index = form.get("index")
         if type(index) is int and index >= 0:
             if index < last_index:
                 raise BadLine(line, f":index {index} comes after :index {last_index}; sort the events by :index")
             last_index = index
-        yield _stored_event(line, known_fields(line, own, _KEYS, file.skipped_fields))
+        # A copy keeps what is around the event.
+        own = copy(form)
+        for name in _OF_JEPSEN.intersection(form):
+            del own[name]
+        fields = sorted_fields(line, own, _KEYS, file.skipped_fields, key_field)
+        if not fields.known.keys() >= _REQUIRED:
+            raise BadLine(line, _NO_EVENT[is_json])
+        event = _with_keywords(fields.known) if is_json else fields.known
+        yield _stored_event(line, event, fields.others)
 
 
 def _forms(file: InputFile) -> Iterator[tuple[int, Edn]]:
@@ -125,15 +171,13 @@ def _pass_other_output(reader: Reader, file: InputFile) -> None:
     event = _MAP.search(text) if ":process" in text else None
     other = text[: event.start()] if event else text
     if _MAP_REMAINS.search(other):
-        raise _no_event(reader.line)
+        raise BadLine(reader.line, _NO_EVENT[False])
     if event is None:
         file.skip(reader.line)
     reader.at += len(other)
 
 
-def _stored_event(line: int, event: dict[str, Edn]) -> Event:
-    if not event.keys() >= _REQUIRED:
-        raise _no_event(line)
+def _stored_event(line: int, event: dict[str, Edn], others: Fields) -> Event:
     process, type_, function = event["process"], event["type"], event["f"]
     if type(process) is not int and not _is_name(process):
         raise BadLine(line, ":process must be an integer or a keyword")
@@ -142,12 +186,28 @@ def _stored_event(line: int, event: dict[str, Edn]) -> Event:
     needs_value = ("read", "get") if type_ == "ok" else ("write", "put") if type_ == "invoke" else ()
     if "value" not in event and function in needs_value and process != NEMESIS:
         raise BadLine(line, f":value is missing in this :{function}; write nil for no value")
-    return Event(line, str(process), str(type_), str(function), event.get("key"), event.get("value"))
+    key, value = event.get("key"), event.get("value")
+    return Event(line, str(process), str(type_), str(function), key, value, others)
 
 
 def _is_name(form: Edn) -> bool:
     return isinstance(form, Keyword) and _NAME.fullmatch(form) is not None
 
 
-def _no_event(line: int) -> BadLine:
-    return BadLine(line, "not an event; expected {:process 0, :type :invoke, :f :read, :value nil}")
+def _is_json_event(found: Fields) -> bool:
+    lower = {name.lower(): value for name, value in found.items()}
+    has_type = re.fullmatch(_TYPE, f":{str(lower.get('type')).lstrip(':').lower()}") is not None
+    return len(lower.keys() & _REQUIRED) + (has_type or "value" in lower) > 2
+
+
+_PIECES = field_pattern("process|f|value") + "|" + names_pattern("process", "type", "f")
+_RECORDS = Records(_is_json_event, re.compile(_PIECES, re.IGNORECASE), _KEYS, exact_number)
+
+
+def _with_keywords(event: Fields) -> Fields:
+    """An event of JSON as EDN has it. A keyword became a text, with or without its colon."""
+    words = {name: as_integer(event[name]) for name in _REQUIRED}
+    for name, word in words.items():
+        if isinstance(word, str):
+            words[name] = Keyword(word.removeprefix(":") if name == "process" else word.lstrip(":").lower())
+    return event | words

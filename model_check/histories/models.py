@@ -125,7 +125,7 @@ class Register(Model):
 
     name, title, read, write = "register", "register", "read", "write"
     initial: Value = None
-    holds = "integers, strings and null"
+    holds = "numbers, strings and null"
     functions: ClassVar[Mapping[str, int]] = {"read": 0, "write": 1, "cas": 2}
     other_names: ClassVar[Mapping[str, str]] = {
         "get": "read",

@@ -47,7 +47,7 @@ class Needs:
         for operation, number in zip(operations, numbers, strict=True):
             for value in model.required(operation):
                 needed[value] = max(number, needed.get(value, _NONE))
-        sources = _all_sources(needed, operations, model)
+        sources = _possible(_all_sources(needed, operations, model), model.initial)
         made: dict[Update, set[Value]] = {}
         for value, found in sources.items():
             for source in found:
@@ -83,6 +83,26 @@ class Needs:
 def update_of(operation: Operation) -> Update:
     """The effect of an operation, without its client."""
     return operation.function, operation.arguments
+
+
+def _possible(sources: dict[Value, list[Source]], initial: Value) -> dict[Value, list[Source]]:
+    """Without the sources whose predecessor can never exist.
+
+    An append of "0;" seems to create "10;" from "1". Such a second source would break each chain.
+    """
+    children: dict[Value, list[Value]] = {}
+    waiting = [initial]
+    for value, found in sources.items():
+        for source in found:
+            (waiting if source.of_any else children.setdefault(source.predecessor, [])).append(value)
+    reached: set[Value] = set()
+    while waiting:
+        reached.add(value := waiting.pop())
+        waiting += children.pop(value, ())
+    return {
+        value: [source for source in found if source.of_any or source.predecessor in reached]
+        for value, found in sources.items()
+    }
 
 
 def _all_sources(needed: dict[Value, int], operations: Sequence[Operation], model: Model) -> dict[Value, list[Source]]:

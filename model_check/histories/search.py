@@ -283,6 +283,9 @@ class _Links:
         self.next[self.previous[number]] = self.next[number]
         self.previous[self.next[number]] = self.previous[number]
 
+    def has(self, number: int) -> bool:
+        return self.next[self.previous[number]] == number
+
     def restore(self, number: int) -> None:
         self.next[self.previous[number]] = number
         self.previous[self.next[number]] = number

@@ -18,6 +18,10 @@ from model_check.behaviour.input_lines import BadLine
 
 _NUMBER = re.compile(r"-?\d+(\.\d+)?([eE][-+]?\d+)?", re.ASCII)
 _FRACTION = re.compile(r"(?:(?<=\d\d:\d\d:\d\d)|(?<=[T ]\d{6}))[.,](\d+)", re.ASCII)
+_OF_GO = re.compile(r" ([-+]\d{4})(?: [-+\w]{1,6})?(?: m=[-+][\d.]+)?$", re.ASCII)
+"""The end of `2026-12-01 09:30:00.125 +0100 CET m=+0.5`. Each process counts `m` from its start."""
+_OF_JAVA = re.compile(r"(Z|[-+]\d\d:\d\d)\[[-+\w/]+\]$", re.ASCII)
+_SLASHES = re.compile(r"^(\d{4})/(\d\d)/", re.ASCII)
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _EXACT = Context(prec=MAX_PREC)
 
@@ -61,7 +65,7 @@ def exact_number(text: str) -> float:
 
 
 def read_time(line: int, field: str, value: object) -> float:
-    """A number, perhaps in quotes, or a date in ISO 8601 as seconds since 1970 (UTC by default)."""
+    """A number, perhaps in quotes, or a date as seconds since 1970 (UTC by default)."""
     with suppress(ValueError, OverflowError):
         if isinstance(value, str):
             value = _of_text(value.strip())
@@ -74,6 +78,8 @@ def read_time(line: int, field: str, value: object) -> float:
 def _of_text(text: str) -> float:
     if _NUMBER.fullmatch(text):
         return int(text) if text.lstrip("-").isdigit() else exact_number(text)
+    text = _OF_JAVA.sub(r"\1", _OF_GO.sub(r"\1", text))
+    text = _SLASHES.sub(r"\1-\2-", text).removesuffix(" UTC")
     fraction = _FRACTION.search(text)
     moment = datetime.fromisoformat(_FRACTION.sub("", text, count=1))
     since = (moment if moment.tzinfo else moment.replace(tzinfo=UTC)) - _EPOCH

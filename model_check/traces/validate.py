@@ -37,17 +37,23 @@ def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
         raise BadLine(1, _NO_TRACE)
     from model_check.traces.etcd import checker as etcd  # noqa: PLC0415  # reading a spec takes longer than a short trace
 
-    def validate(events: list[Event]) -> Result:
-        (verdict, valid, at), all_invalid = etcd.check_all(events) if goes_on else (etcd.check(events), ())
+    def validate(events: list[Event], invalid: int | None = None) -> Result:
+        found = etcd.check_all(events) if goes_on else (etcd.check(events, invalid), ())
+        (verdict, valid, at), all_invalid = found
         return Result(str(file.path), verdict, len(events), valid, at, 0.0, invalid_lines=all_invalid)
 
     spans = [*set(short_logs.spans_of_events(real))] if any(event.log > short_logs.LONGEST_KEPT for event in real) else []
     events = short_logs.short_events(real, Shortening(spans))
-    own = _with_real_indexes(validate(events), spans, lambda short: validate(short_logs.short_events(real, short)))
+    first = validate(events)
+    # Further passes only describe the invalid line. They need not search for a way around it.
+    invalid = first.valid_events if first.verdict == "invalid" else None
+    own = _with_real_indexes(
+        first, spans, lambda short: validate(short_logs.short_events(real, short), invalid)
+    )
     result = _witnessed(own, monitor_events(real), (event.line for event in real), goes_on)
     if most_steps:
         shown = events if result.invalid_line is own.invalid_line else events[: result.valid_events]
-        behaviour, nodes = etcd.behaviour(shown, most_steps)
+        behaviour, nodes = etcd.behaviour(shown, most_steps, invalid)
         result = replace(result, behaviour=behaviour, nodes=nodes)
     return _with_texts(result, file, etcd_logged.RECORDS, lambda line, found: {"event": decode(line, found, {})[1]})
 
@@ -154,9 +160,14 @@ def check_trace(path: Path, format_name: str | None = None, most_steps: int = 0,
             raise BadLine(1, _NO_TRACE)
         check = FORMATS[format_name or ("ionian" if found is Format.TRACE else "etcd")]
         result = check(file, most_steps, goes_on)
+        result = replace(result, cut_off_line=file.cut_off, skipped=file.skipped)
+        result = replace(result, is_document=file.is_document, is_renumbered=file.is_renumbered)
         if result.verdict == "valid":
             file.check_complete()
             checked = tuple(PROPERTIES.values()) if result.monitor else ()
-            if reason := objection(Grounds(judged=result.valid_events, unit="event", checked=checked)):
+            grounds = Grounds(
+                judged=result.valid_events, unit="event", checked=checked, caveats=result.caveats
+            )
+            if reason := objection(grounds):
                 raise InputError(f"{path}: {reason}")
-    return replace(result, seconds=time.monotonic() - began, cut_off_line=file.cut_off, skipped=file.skipped)
+    return replace(result, seconds=time.monotonic() - began)

@@ -7,11 +7,23 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
-from model_check.behaviour.inputs.file import Skipped
+from model_check.behaviour.caveats import Caveat, naming
+from model_check.behaviour.inputs.file import Skipped, caveats_of_reading
 from model_check.behaviour.trace import Trace
+from model_check.behaviour.verdict import Judged
 from model_check.traces.monitor.rules import MonitorReport
 
 Verdict: TypeAlias = Literal["valid", "invalid", "undecided"]
+
+CLIENTS_NOT_CHECKED = Caveat(
+    "skipped", "Not checked: whether clients are served, and what they read", fix="ionian linearize"
+)
+NOT_ALL_TRIED = Caveat(
+    "assumed",
+    "Not all combinations of explanations for earlier lines were tried: "
+    "the others seem unrelated to this line",
+)
+NOT_SEEN = "not seen"
 
 
 class TraceMismatch(Exception):
@@ -64,8 +76,8 @@ def by_kind(lines: Iterable[InvalidLine], nodes: Sequence[str]) -> list[list[Inv
 
 
 @dataclass(frozen=True)
-class Result:
-    """The verdict on one file.
+class Result(Judged):
+    """The verdict on one file. It is true only if the trace is valid.
 
     Attributes:
         events: The number of events in the file.
@@ -79,6 +91,8 @@ class Result:
         skipped: The lines and fields that do not belong to the trace.
         fields: The JSON objects of `texts`, without the additions of a logger.
         left_out: How many entries the logs in `behaviour` lack, because no line shows them.
+        is_document: Whether the file is a JSON array, or has objects over several lines.
+        is_renumbered: Whether events share a line of the file, so that line numbers count events.
     """
 
     file: str
@@ -96,6 +110,19 @@ class Result:
     skipped: Skipped = field(default_factory=Skipped)
     fields: Mapping[int, dict[str, Any]] = field(default_factory=dict)
     left_out: int = 0
+    is_document: bool = False
+    is_renumbered: bool = False
+
+    @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the verdict assumes or leaves out."""
+        found = caveats_of_reading(self.skipped, self.cut_off_line, self.is_renumbered)
+        if any(line and line.presumed for line in (self.invalid_line, *self.invalid_lines)):
+            found.append(NOT_ALL_TRIED)
+        if self.verdict == "valid":
+            found += naming("never_reached", NOT_SEEN, self.monitor.not_seen if self.monitor else ())
+            found.append(CLIENTS_NOT_CHECKED)
+        return tuple(found)
 
     @property
     def text(self) -> str:
@@ -118,6 +145,7 @@ class Result:
             "cut_off_line": self.cut_off_line,
             "monitor": self.monitor.to_json() if self.monitor else None,
             **self.skipped.to_json(),
+            "caveats": [caveat.to_json() for caveat in self.caveats],
             "seconds": round(self.seconds, 3),
             **({"invalid_lines": [{"line": i.line, "node": i.node, "reason": i.reason.why} for i in self.invalid_lines]} if self.invalid_lines else {}),
         }

@@ -17,12 +17,13 @@ class Format(Enum):
     HISTORY = "a history in Ionian's format"
     JEPSEN_LOG = "a log of Jepsen"
     EDN = "a history in EDN"
+    JEPSEN_JSON = "a history of Jepsen in JSON"
     ITF = "a run of a spec"
 
     @property
     def is_history(self) -> bool:
         """Whether `linearize` reads it."""
-        return self in (Format.HISTORY, Format.JEPSEN_LOG, Format.EDN)
+        return self in (Format.HISTORY, Format.JEPSEN_LOG, Format.EDN, Format.JEPSEN_JSON)
 
     @property
     def advice(self) -> str:
@@ -49,6 +50,9 @@ _SIGNS = {
     Format.TRACE: f"{field_pattern('format', 'ionian')}|^(?=.*{field_pattern('event')}).*{field_pattern('voted_for')}",
     Format.ETCD: field_pattern("tag", "trace"),
     Format.HISTORY: f"^.{field_pattern('fault')}|^(?=.*{field_pattern('operation')}).*{field_pattern('client|invoked|arguments')}",
+    Format.JEPSEN_JSON: (
+        f"^(?=.*{field_pattern('process')}).*{field_pattern('type', ':?(?:invoke|ok|fail|info)')}"
+    ),
     Format.EDN: r"^(?=.*:process\s).*:type\s+:(invoke|ok|fail|info)\b",
     Format.JEPSEN_LOG: r"(\d|:nemesis)\s+:(invoke|ok|fail|info)\s+:",
 }

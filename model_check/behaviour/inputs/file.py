@@ -11,10 +11,13 @@ import tempfile
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.input_lines import LONGEST_LINE, BadLine, InputError, at_its_place, quoted
+from model_check.behaviour.inputs.documents import BEGINNING, Document
 from model_check.behaviour.wording import abridged, counted, listed
 
 if TYPE_CHECKING:
@@ -25,7 +28,8 @@ LONGEST_FILE = 1 << 31
 LONGEST_DOCUMENT = 1 << 28
 """The same for a file that is read as a whole."""
 STANDARD_INPUT = Path("-")
-_FIELDS_SHOWN = 8
+BY_POSITION = "events share a line, so the line numbers count events"
+_FIELDS_SHOWN, _HEAD = 8, 4096
 _OTHER_ARCHIVES = {
     "xz": rb"\xfd7zXZ",
     "zstd": rb"\x28\xb5\x2f\xfd",
@@ -63,6 +67,21 @@ class Skipped:
         return {"skipped": found} if self else {}
 
 
+def cut_off_caveat(line: int) -> Caveat:
+    """The caveat for an incomplete last line."""
+    return Caveat("skipped", f"line {line} is cut off and was not checked")
+
+
+def caveats_of_reading(skipped: Skipped, cut_off: int | None, is_renumbered: bool) -> list[Caveat]:
+    """What a verdict on any file must say about the reading of it."""
+    found = [Caveat("skipped", str(skipped))] if skipped else []
+    if cut_off:
+        found.append(cut_off_caveat(cut_off))
+    if is_renumbered:
+        found.append(Caveat("replaced", BY_POSITION))
+    return found
+
+
 class _Decompressed(io.RawIOBase):
     """The contents of a .gz file, as far as it is complete. The file of a killed process may break off."""
 
@@ -97,12 +116,14 @@ class InputFile:
     """The lines of a file that are not blank, numbered from 1. It can be read several times.
 
     Other output in a log need not be text. So a reader calls `check_text` for the lines it uses.
+    Each object of a JSON document counts as a line (`documents.py`).
 
     Attributes:
         path: The file, as the user names it.
         content: The file that is read.
         unended: The number of a last line without a line break, known once that line is read.
         cut_off: That number, if a reader has found the line incomplete and left it out.
+        may_be_cut_off: That number, if a reader has used the line, but it ends within a number.
         breaks_off: Whether the file is a compressed one without its end, known at the end.
     """
 
@@ -110,11 +131,40 @@ class InputFile:
         self.path, self.content = path, content or path
         self.unended: int | None = None
         self.cut_off: int | None = None
+        self.may_be_cut_off: int | None = None
         self.breaks_off = False
         self.skipped_fields: dict[str, None] = {}
         self._skipped_lines = self._first_skipped = self._last_skipped = 0
 
     def __iter__(self) -> Iterator[tuple[int, str]]:
+        return self._lines_of_text() if self._document is None else self._objects(self._document)
+
+    @cached_property
+    def _document(self) -> Document | None:
+        if not BEGINNING.match(self.head(_HEAD)):
+            return None
+        text = self.head(LONGEST_DOCUMENT + 1)
+        return Document(text) if len(text) <= LONGEST_DOCUMENT else None
+
+    @property
+    def is_document(self) -> bool:
+        """Whether the file is a JSON array, or has objects over several lines."""
+        return self._document is not None
+
+    @property
+    def is_renumbered(self) -> bool:
+        """Whether some events that were read so far share a line, and got other numbers."""
+        return self._document is not None and self._document.is_renumbered
+
+    def _objects(self, document: Document) -> Iterator[tuple[int, str]]:
+        number = 0
+        for number, text in document:
+            self.unended = document.unended
+            yield number, text
+        if document.is_unclosed and self.cut_off is None:
+            self.cut_off = number + 1
+
+    def _lines_of_text(self) -> Iterator[tuple[int, str]]:
         number = total = 0
         with self._open() as file:
             while text := file.readline(LONGEST_LINE + 1):
@@ -209,6 +259,17 @@ def check_text(number: int, text: str) -> None:
 @contextmanager
 def readable(path: Path) -> Iterator[InputFile]:
     """A file that can be read several times. Standard input (`-`) or a pipe is copied first."""
+    with _stored(path) as file:
+        try:
+            yield file
+        except BadLine as bad:
+            if file.is_renumbered:
+                raise BadLine(bad.line, f"{bad} ({BY_POSITION})") from None
+            raise
+
+
+@contextmanager
+def _stored(path: Path) -> Iterator[InputFile]:
     if path != STANDARD_INPUT and not path.is_fifo():
         yield InputFile(path)
         return

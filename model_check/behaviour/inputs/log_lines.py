@@ -25,6 +25,22 @@ _LENIENT = json.JSONDecoder()
 _MOST_FAILURES, _MOST_RECENT = 20, 2048
 
 
+class Enclosed(dict[str, Any]):
+    """A record that does not stand alone in its line. What is around it may belong to it.
+
+    Attributes:
+        path: The names of the fields in which it stands, the outermost first.
+        around: The other fields of the objects in which it stands.
+        text: The text before and after it.
+    """
+
+    def __init__(self, record: Fields) -> None:
+        super().__init__(record)
+        self.path: tuple[str, ...] = ()
+        self.around: list[tuple[str, Any]] = []
+        self.text = ""
+
+
 @dataclass(frozen=True)
 class Records:
     """How to recognize the objects of a format.
@@ -89,7 +105,9 @@ class Records:
             raise BadLine(number, f"the line has {len(records)} objects; write one in each line")
         return records[0] if records else None
 
-    def _in_text(self, number: int, text: str, skipped: dict[str, None], depth: int) -> Iterator[Fields]:
+    def _in_text(
+        self, number: int, text: str, skipped: dict[str, None], depth: int
+    ) -> Iterator[Enclosed]:
         """Raises ValueError if the text has a damaged record."""
         rest, done, has_record = [], 0, False
         for start, end, value in _values(text):
@@ -99,7 +117,9 @@ class Records:
                 has_record = True
                 check_text(number, text[start:end])
                 exact = strict_json(number, text[start:end], self.parse_float)
-                yield from self._in_value(number, exact, skipped, depth)
+                for record in self._in_value(number, exact, skipped, depth):
+                    record.text += f" {text[:start]} {text[end:]}"
+                    yield record
         others = " ".join([*rest, text[done:]])
         is_torn = has_record and ('{"' in others or others.count("{") != others.count("}"))
         is_an_end = '":' in others or (depth == 0 and '"' in text and text.endswith("}"))
@@ -107,11 +127,13 @@ class Records:
         if is_torn or self.remains.search(others) or (depth == 0 and others.startswith('{"')):
             raise ValueError(text)
 
-    def _in_value(self, number: int, value: object, skipped: dict[str, None], depth: int) -> Iterator[Fields]:
+    def _in_value(
+        self, number: int, value: object, skipped: dict[str, None], depth: int
+    ) -> Iterator[Enclosed]:
         if isinstance(value, str) and '"' in value:
             yield from self._in_text(number, value, skipped, depth + 1)
         elif isinstance(value, dict) and self.is_record(value):
-            yield value
+            yield Enclosed(value)
         elif isinstance(value, list):
             for inner in value:
                 yield from self._in_value(number, inner, skipped, depth + 1)
@@ -119,6 +141,8 @@ class Records:
             for name, inner in value.items():
                 for record in self._in_value(number, inner, skipped, depth + 1):
                     skipped.update(dict.fromkeys(other for other in value if other != name))
+                    record.path = (name, *record.path)
+                    record.around += [field for field in value.items() if field[0] != name]
                     yield record
 
 

@@ -7,7 +7,7 @@ on which any of these failures depends. `invalid` means that no explanation is l
 
 Choices multiply, and most are irrelevant to a failure that seems to depend on them. Heuristic: if all explanations at a choice lead to
 the same failures, the search does not return to that choice for them. A trace that is found invalid in this way is checked a second
-time without the heuristic, up to a limit.
+time without the heuristic. `effort.py` limits both searches.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from typing import Any
 from model_check.behaviour.run import Run
 from model_check.behaviour.trace import Trace
 from model_check.traces.etcd.after_mismatch import take_as_given
+from model_check.traces.etcd.effort import Effort, concerns_members
 from model_check.traces.etcd.explanations import ways
 from model_check.traces.etcd.initial_state import initial_state
 from model_check.traces.etcd.lines import Event, WireMessage
@@ -31,8 +32,6 @@ from spec.replicated_log import Index
 
 MOST_RETRIES = 5_000
 """The search may return to a choice this often. Then the trace is undecided."""
-MOST_RETRIES_WITHOUT_HEURISTIC = 500
-"""The same limit without the heuristic. A trace of 5,000 lines then takes seconds; most traces need a few dozen."""
 
 Outcome = frozenset[tuple[int, str, str]]
 """Failures. Each has the position of the line among the events, the step, and the wrong field with its value in the spec, if a field is wrong."""
@@ -65,10 +64,12 @@ class _Choice:
     led: set[Outcome] = field(default_factory=set)
 
 
-def behaviour(events: list[Event], most: int) -> tuple[Trace, tuple[str, ...]]:
+def behaviour(
+    events: list[Event], most: int, invalid: int | None = None
+) -> tuple[Trace, tuple[str, ...]]:
     """The last steps of the spec up to the farthest line that was reached, at most so many, and the names of the nodes in the trace."""
     checker = TraceChecker(events)
-    verdict, _, _ = checker.check()
+    verdict, _, _ = checker.check(invalid)
     cluster = checker.replay.cluster
     run = Run(cluster.protocol, initial_state(cluster))
     for step, line in _steps_with_lines(checker.replay.run) if verdict == "valid" else checker.farthest_steps:
@@ -94,17 +95,21 @@ def check_all(events: list[Event]) -> tuple[Findings, tuple[InvalidLine, ...]]:
     return first, tuple(found)
 
 
-def check(events: list[Event]) -> Findings:
-    """Check a trace: first with the heuristic, then without it if the result rests on it."""
+def check(events: list[Event], invalid: int | None = None) -> Findings:
+    """Check a trace: first with the heuristic, then without it if the result rests on it.
+
+    `invalid` is the position of a line that an earlier check has found invalid.
+    """
     first = TraceChecker(events)
-    found = first.check()
-    if found[0] != "invalid" or not first.used_heuristic:
+    found = first.check(invalid)
+    if found[0] != "invalid" or not first.used_heuristic or first.effort.is_spent:
         return found
-    second = TraceChecker(events, uses_heuristic=False)
+    if first.farthest == invalid:
+        return found
+    second = TraceChecker(events, False, first.effort, first.farthest)
     exact = second.check()
-    if exact[0] == "undecided" and second.farthest <= first.farthest and first.invalid_line is not None:
-        return "invalid", first.farthest, replace(first.invalid_line, presumed=True)
-    return exact
+    is_complete = exact[0] == "invalid" and not second.used_heuristic
+    return exact if is_complete or exact[0] == "valid" or second.farthest > first.farthest else found
 
 
 class TraceChecker:
@@ -112,19 +117,29 @@ class TraceChecker:
 
     Attributes:
         retries: How often the search has returned to a choice.
-        used_heuristic: Whether the heuristic has excluded a choice.
+        used_heuristic: Whether a choice was excluded by the heuristic, or for lack of effort.
+        effort: How many lines may be explained again.
         farthest: The position of the farthest invalid line among the events.
         invalid_line: That line, with the reason.
         farthest_steps: The steps of the spec up to that line, each with the line that it explains.
     """
 
-    def __init__(self, events: list[Event], uses_heuristic: bool = True) -> None:
+    def __init__(
+        self,
+        events: list[Event],
+        uses_heuristic: bool = True,
+        effort: Effort | None = None,
+        reached: int = -1,
+    ) -> None:
         self.events = events
         self.replay = Replay(events)
         self.uses_heuristic = uses_heuristic
-        self.used_heuristic = False
+        self.effort = effort or Effort.for_trace(events)
+        self._reached = reached
+        """The position of the farthest line that any search has begun to explain."""
         self.farthest = -1
         self.invalid_line: InvalidLine | None = None
+        self._concerns_members = False
         self.farthest_steps: list[tuple[Step, int]] = []
         self._phases = dict(self.replay.phases)
         """Those before the present line."""
@@ -135,6 +150,7 @@ class TraceChecker:
     def _forget_choices(self) -> None:
         """Make the explanations of all lines so far final."""
         self.retries = 0
+        self.used_heuristic = False
         self._choices: list[_Choice] = []
         # The choices on which nodes, messages and configurations depend.
         self._past: dict[Node, Choices] = dict.fromkeys(self.replay.phases, _NONE)
@@ -143,22 +159,37 @@ class TraceChecker:
         self._failed: defaultdict[int, dict[WayKey, list[tuple[dict[int, WayKey], Outcome]]]] = defaultdict(dict)
         # For each set of failures, the choices that the heuristic takes to be irrelevant.
         self._irrelevant: defaultdict[Outcome, set[int]] = defaultdict(set)
+        # The choices whose explanations have all been tried for the farthest failure.
+        self._tried: set[int] = set()
 
-    def check(self) -> Findings:
-        """Check the trace once, with or without the heuristic."""
-        replay, most = self.replay, MOST_RETRIES if self.uses_heuristic else MOST_RETRIES_WITHOUT_HEURISTIC
+    def check(self, invalid: int | None = None) -> Findings:
+        """Check the trace once, with or without the heuristic. It ends at the position `invalid`."""
+        replay = self.replay
         while replay.position < len(self.events):
+            if self._gives_up():
+                self.used_heuristic = True
+                return self._refusal()
             choice = self._choice_here()
             while not self._finds_way(choice):
                 outcome = self._outcome(choice)
                 blamed = [c for c in self._choices if c.position in choice.blamed]
-                if not blamed:
-                    return "invalid", self.farthest, self.invalid_line
-                if self.retries == most:
+                if not blamed or self.farthest == invalid:
+                    return self._refusal()
+                if self.retries == MOST_RETRIES:
                     return "undecided", self.farthest, self.invalid_line
                 choice = self._go_back(blamed, outcome)
             replay.position += 1
         return "valid", len(self.events), None
+
+    def _gives_up(self) -> bool:
+        """Whether the search has repeated enough lines, and is still before the one that fails."""
+        if not self.effort.is_spent or self.replay.position > self._reached:
+            return False
+        return not (self.uses_heuristic and self._concerns_members)
+
+    def _refusal(self) -> Findings:
+        line = self.invalid_line and replace(self.invalid_line, presumed=self.used_heuristic)
+        return "invalid", self.farthest, line
 
     def go_on(self) -> None:
         """Take the invalid line as given, and go to the next one. The explanations of all lines before it are final."""
@@ -173,6 +204,8 @@ class TraceChecker:
         replay = self.replay
         event = self.events[replay.position]
         replay.quiet = replay.position <= self.farthest
+        self.effort.repeated = self.effort.repeated + 1 if replay.position <= self._reached else 0
+        self._reached = max(self._reached, replay.position)
         self._phases = dict(replay.phases)
         found = ways(replay, event, replay.cluster.nodes[event.node])
         if len(found) <= 1:
@@ -208,8 +241,12 @@ class TraceChecker:
             self._choices.pop()
         if choice.position > self.farthest:
             self.farthest = choice.position
+            self._tried.clear()
             self.farthest_steps, self._before = _steps_with_lines(replay.run), (replay.run.state, self._phases)
-            self.invalid_line = self._invalid_line(event, refusal or TraceMismatch("", "", "every way to explain this line contradicts an earlier line"))
+            why = "every way to explain this line contradicts an earlier line"
+            refusal = refusal or TraceMismatch("", "", why)
+            self.invalid_line = self._invalid_line(event, refusal)
+            self._concerns_members = concerns_members(self.events, choice.position, refusal)
         return False
 
     def _outcome(self, choice: _Choice) -> Outcome:
@@ -220,6 +257,11 @@ class TraceChecker:
                 self._irrelevant[outcome].add(choice.position)
             self.used_heuristic |= not self._irrelevant[outcome].isdisjoint(choice.blamed)
             choice.blamed -= self._irrelevant[outcome]
+        if any(position == self.farthest for position, _, _ in outcome):
+            self._tried.add(choice.position)
+            if self.effort.is_spent:
+                self.used_heuristic |= not self._tried.isdisjoint(choice.blamed)
+                choice.blamed -= self._tried
         return outcome
 
     def _go_back(self, blamed: list[_Choice], outcome: Outcome) -> _Choice:

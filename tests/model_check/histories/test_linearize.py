@@ -48,7 +48,8 @@ def test_the_verdicts_as_text_and_json(files, tmp_path, capsys) -> None:
     first, second = json.loads(out.read_text())
     assert (first["file"], first["verdict"], first["operations"]) == (files["good"], "linearizable", 3)
     assert (second["file"], second["verdict"], second["operations"]) == (files["stale"], "not_linearizable", 3)
-    assert set(first) == {"file", "verdict", "operations", "seconds", "version", "format_version"}
+    own = {"file", "verdict", "operations", "seconds", "first_values", "caveats"}
+    assert set(first) == own | {"version", "format_version"}
     assert isinstance(first["seconds"], float)
 
 
@@ -58,14 +59,17 @@ def test_the_exit_status_is_that_of_the_worst_file(files) -> None:
     assert linearize(files["hard"], options=("--timeout", "0.1")) == 3
 
 
-def test_a_file_that_is_no_history(files, tmp_path, capsys) -> None:
-    out = tmp_path / "verdicts.json"
-    assert linearize(files["stale"], files["broken"], options=("--json", str(out))) == 2
+@pytest.mark.parametrize("broken", ["broken", "missing"])
+def test_a_file_that_is_no_history_hides_no_other_verdict(broken, files, tmp_path, capsys) -> None:
+    out, path = tmp_path / "verdicts.json", str(tmp_path / broken)
+    assert linearize(files["stale"], path, files["good"], options=("--json", str(out))) == 2
     shown, error = capsys.readouterr()
-    assert shown == ""
-    assert error.startswith(f"error: {files['broken']}:3: the line is not a JSON object")
+    assert f"NOT LINEARIZABLE  {files['stale']}" in shown
+    assert f"\nLINEARIZABLE  {files['good']}" in shown
+    said = {"broken": ":3: the line is not a JSON object", "missing": ": cannot be read"}
+    assert error.startswith(f"error: {path}{said[broken]}")
     assert error.count("\n") == 1
-    assert not out.exists()
+    assert [r["verdict"] for r in json.loads(out.read_text())] == ["not_linearizable", "linearizable"]
 
 
 @pytest.mark.parametrize("options", [(), ("--model", "stack"), ("--model", "kv", "--format", "csv"), ("--model", "kv", "--format", "kv", "--timeout", "0")])

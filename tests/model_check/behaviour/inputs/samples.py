@@ -2,6 +2,7 @@
 
 import gzip
 import json
+import re
 from pathlib import Path
 
 from model_check.histories import Register, check_history, read_history
@@ -19,9 +20,14 @@ EVENTS = [
     *(("invoke", "write", "1"), ("ok", "write", "1"), ("invoke", "cas", "[1 2]"), ("ok", "cas", "[1 2]")),
     *(("invoke", "read", "nil"), ("ok", "read", "2")),
 ]
+_IN_JSON = {"nil": "null", "[1 2]": "[1, 2]"}
 LINES = {
     **{name: [*map(json.dumps, objects)] for name, objects in OBJECTS.items()},
     "edn": [f"{{:process 0, :type :{kind}, :f :{f}, :value {value}}}" for kind, f, value in EVENTS],
+    "jepsen in JSON": [
+        f'{{"process": 0, "type": "{kind}", "f": "{f}", "value": {_IN_JSON.get(value, value)}}}'
+        for kind, f, value in EVENTS
+    ],
     "log": [f"INFO  jepsen.util - 0\t:{kind}\t:{f}\t{value}" for kind, f, value in EVENTS],
 }
 
@@ -58,4 +64,9 @@ def result_of(name, data, folder):
     else:
         history = read_history(path, None, Register())
         found = check_history(history, Register()).to_json()
+    # The caveats must say the same as the keys `skipped` and `cut_off_line`, which tests compare.
+    said = [caveat["what"] for caveat in found["caveats"]]
+    of_reading = [what for what in said if re.match(r"\d+ other line|the field|line \d+ is cut off", what)]
+    assert len(of_reading) == ("skipped" in found) + bool(found.get("cut_off_line"))
+    found["caveats"] = [what for what in said if what not in of_reading]
     return {key: value for key, value in found.items() if key not in ("file", "seconds")}

@@ -1,0 +1,56 @@
+"""Sorts the fields in and around a record: those of its format, and the others."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+
+from model_check.behaviour.input_lines import BadLine, quoted
+from model_check.behaviour.inputs.log_lines import Enclosed, Fields
+from model_check.behaviour.inputs.spelling import NOTE, known_fields
+
+ENCLOSING = "(enclosing field)"
+"""Stands among the other fields for the name under which a record is logged."""
+_ASSIGNMENT = re.compile(r'(?<![^\s,\[({])([\w.]{1,60})=("[^"]*"|[^\s,\])}"]+)')
+_DEEPEST = 8
+
+
+@dataclass(frozen=True)
+class Sorted:
+    """The fields of a line. Inner ones among `others` have names such as `request.path`."""
+
+    known: Fields
+    others: Fields
+
+
+def sorted_fields(
+    line: int, record: Fields, known: frozenset[str], skipped: dict[str, None], wanted: str = ""
+) -> Sorted:
+    """The fields of a record. One of the format counts also if it stands beside the record.
+
+    The names of the others go to `skipped`, except the one that is `wanted`. Raises BadLine.
+    """
+    own = known_fields(line, record, known, skipped, harmless=frozenset([wanted.lower()]))
+    others = [] if len(own) == len(record) else [f for f in record.items() if f[0].lower() not in known]
+    if isinstance(record, Enclosed):
+        for name, value in record.around:
+            if name.lower() not in known - {NOTE}:
+                others.append((name, value))
+            elif own.setdefault(name.lower(), value) == value:
+                skipped.pop(name, None)
+            else:
+                raise BadLine(line, quoted(name), "stands in the event and beside it; keep one of them")
+        others += [(name, value.strip('"')) for name, value in _ASSIGNMENT.findall(record.text)]
+        others += [(ENCLOSING, ".".join(record.path))] if record.path else []
+    skipped.pop(wanted, None)
+    return Sorted(own, dict(flattened(others)) if others else {})
+
+
+def flattened(fields: Iterable[tuple[str, object]], depth: int = 0) -> Iterator[tuple[str, object]]:
+    """The fields, with those of inner objects in their place."""
+    for name, value in fields:
+        if isinstance(value, dict) and depth < _DEEPEST:
+            yield from flattened(((f"{name}.{n}", v) for n, v in value.items()), depth + 1)
+        else:
+            yield name, value

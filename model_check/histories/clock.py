@@ -1,0 +1,86 @@
+"""Doubts about the times of a history.
+
+Operations that overlap may take effect in any order. So a wrong or a coarse clock can make any
+history linearizable. A client waits for each response, which shows whether the clock is plausible.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import pairwise
+
+from model_check.behaviour.caveats import Caveat
+from model_check.behaviour.input_lines import BadLine
+from model_check.histories.history import Operation
+
+_A_DATE = 10**9
+"""A time from here on is taken as a date: seconds since 1970, or smaller units."""
+_UNIT = 1000
+_ONE_UNIT = "write all times in one unit"
+FINER_CLOCK = "use a finer clock, or write positions in the record"
+
+
+def check_units(operations: Sequence[Operation]) -> None:
+    """Raise BadLine if some operations are dated in seconds, say, and others in milliseconds."""
+    first = min(operations, key=lambda o: o.invoked)
+    dates = sorted((o for o in operations if o.invoked >= _A_DATE), key=lambda o: o.invoked)
+    # Nanoseconds since the start of a run grow as much, but they begin far below any date.
+    if first.invoked < _A_DATE:
+        return
+    for earlier, later in pairwise(dates):
+        if later.invoked > earlier.invoked * (_UNIT - 10):
+            times = f"invoked is about {later.invoked / earlier.invoked:,.0f} times that of line"
+            raise BadLine(later.line, f"{times} {earlier.line}; {_ONE_UNIT}")
+
+
+def doubts_about_clock(operations: Sequence[Operation]) -> Iterator[Caveat]:
+    """The first reason why these times cannot carry a green verdict, if there is one."""
+    finished = [o for o in operations if o.outcome == "ok"]
+    if (long := _in_two_units(finished)) is not None:
+        what = f"returned is at least {_UNIT:,} times invoked ({long.place}), so operations overlap"
+        yield Caveat("assumed", what, fix=_ONE_UNIT, effect="not_green")
+        return
+    busy = [own for own in by_client(finished) if len(own) > 1]
+    overlapping = [own for own in busy if _all_overlap(own)]
+    for own in overlapping:
+        # One pair may be a client that sends two requests at once.
+        if len(own) > 2 or (len(overlapping) == len(busy) and own[0].key == own[1].key):
+            lines = f"lines {own[0].line} and {own[1].line}"
+            what = f"each operation of client {own[0].client} overlaps another of its own ({lines})"
+            fix = f"{FINER_CLOCK}; give each thread its own client"
+            yield Caveat("assumed", what, fix=fix, effect="not_green")
+            return
+
+
+def _in_two_units(finished: Sequence[Operation]) -> Operation | None:
+    timed = [o for o in finished if float(o.invoked) > 0]
+    long = [o for o in timed if o.end >= o.invoked * (_UNIT - 1e-6)]
+    if len(long) == len(timed) > 1:
+        return long[0]
+    are_dates = all(o.invoked >= _A_DATE for o in finished)
+    return long[0] if long and are_dates else None
+
+
+def by_client(finished: Iterable[Operation]) -> list[list[Operation]]:
+    """The operations of each client, in their order. The file decides between equal times."""
+    found: dict[str, list[Operation]] = {}
+    for operation in sorted(finished, key=lambda o: (o.invoked, o.end, o.line)):
+        found.setdefault(operation.client, []).append(operation)
+    return list(found.values())
+
+
+def _all_overlap(own: Sequence[Operation]) -> bool:
+    alone = set(range(len(own)))
+    latest = 0
+    for place in range(1, len(own)):
+        if _overlap(own[latest], own[place]):
+            alone -= {latest, place}
+        if own[place].end >= own[latest].end:
+            latest = place
+    return not alone
+
+
+def _overlap(earlier: Operation, later: Operation) -> bool:
+    """A response and the next request may get one time, if both operations take longer than that."""
+    is_instant = earlier.invoked == earlier.end or later.invoked == later.end
+    return later.invoked < earlier.end or (later.invoked == earlier.end and is_instant)
