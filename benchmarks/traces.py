@@ -1,15 +1,18 @@
 """Ratios of the processor time of `trace validate`: `python -m benchmarks.traces [CHECKOUT]`.
 
-It compares a trace behind a snapshot at index 10**12 with the same trace at index 10. With the
-folder of another release, it also compares the two releases, in both formats.
+It compares a trace behind a snapshot at index 10**12 with the same trace at index 10, and traces
+with one wrong line with the valid ones. With the folder of another release, it also compares the
+two releases, in both formats.
 """
 
 from __future__ import annotations
 
+import gzip
 import json
 import subprocess
 import sys
 import tempfile
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -20,7 +23,7 @@ import pathlib, sys, time
 from model_check.traces.validate import check_trace
 for _ in range(4):
     began = time.process_time()
-    assert check_trace(pathlib.Path(sys.argv[1])).verdict == "valid"
+    assert check_trace(pathlib.Path(sys.argv[1])).verdict == sys.argv[2]
     print(time.process_time() - began)
 """
 
@@ -31,9 +34,43 @@ def python(checkout: Path, *arguments: object) -> str:
     return subprocess.run(command, cwd=checkout, check=True, capture_output=True, text=True).stdout
 
 
-def seconds(checkout: Path, trace: Path) -> float:
+def seconds(checkout: Path, trace: Path, verdict: str = "valid") -> float:
     """The least processor time of a few checks."""
-    return min(map(float, python(checkout, "-c", _TIMED, trace).split()))
+    return min(map(float, python(checkout, "-c", _TIMED, trace, verdict).split()))
+
+
+def refusing(lines: list[str], event: str, falsify: Callable[[Any], object], folder: Path) -> float:
+    """The time to refuse a trace over the time to accept it. The last line of an event is wrong."""
+    found = [json.loads(line) for line in lines]
+    valid, invalid = folder / "valid", folder / "invalid"
+    valid.write_text("".join(f"{json.dumps(line, separators=(',', ':'))}\n" for line in found))
+    falsify(next(new for new, old in zip(found[::-1], lines[::-1], strict=True) if event in old))
+    invalid.write_text("".join(f"{json.dumps(line, separators=(',', ':'))}\n" for line in found))
+    return seconds(ROOT, invalid, "invalid") / seconds(ROOT, valid)
+
+
+def print_refusals(own: Path) -> None:
+    """Print how much longer it takes to refuse a trace, by the kind of the wrong field."""
+    etcd = gzip.decompress(ETCD.read_bytes()).decode().splitlines()
+    rows: dict[str, tuple[list[str], str, Callable[[Any], object]]] = {
+        "Ionian's format, a wrong commit index": (
+            own.read_text().splitlines(),
+            '"receive"',
+            lambda line: line.update(commit_index=line["last_log_index"] + 1),
+        ),
+        "etcd's format, a wrong commit index": (
+            etcd,
+            "SendAppendEntriesRequest",
+            lambda line: line["event"]["state"].update(commit=line["event"]["state"]["commit"] + 1),
+        ),
+        "etcd's format, a wrong change of members": (
+            etcd,
+            "ApplyConfChange",
+            lambda line: line["event"]["prop"]["cc"]["newconf"].pop(),
+        ),
+    }
+    for name, row in rows.items():
+        print(f"{name}: refusing takes {refusing(*row, own.parent):.2f} times as long as accepting")
 
 
 def ratio(first: tuple[Path, Path], second: tuple[Path, Path]) -> float:
@@ -68,6 +105,7 @@ def main(other: Path | None = None) -> None:
         python(other or ROOT, "-m", "ionian", "run", "raft", "--seconds", 3, "--trace", trace)
         near, far = ((ROOT, behind_snapshot(trace, first)) for first in (10, 10**12))
         print(f"index 10**12 takes {ratio(far, near):.2f} times as long as index 10")
+        print_refusals(trace)
         if other is not None:
             for name, path in (("Ionian's format", trace), ("etcd's format", ETCD)):
                 print(f"{name}: {ratio((other, path), (ROOT, path)):.2f} times as fast")

@@ -31,7 +31,7 @@ _LOGGED_REMAINS = re.compile(
     rf"(?:^|{_LOGGER})\d+\s+:|{_LOGGER}\d+$|(?<!:type ){_TYPE}\s+:(?:read|write|cas|get|put|append)\b"
     r"|\t:(?:read|write|cas|get|put|append)\t"
 )
-_BEGUN = re.compile(rf"(?:^|{_LOGGER}|\s)\d+(?:\s+:[\w-]*){{0,2}}$")
+_BEGUN = re.compile(rf"(?:^|{_LOGGER}|\s(?=\d+\s+:))\d+(?:\s+:[\w-]*){{0,2}}$")
 _MAP = re.compile(r"(?:#[\w./]{1,80}\s*)?\{\s*:")
 _COLLECTION = re.compile(r"[\[(](?:\s|;.*)*+[{#\])]")
 _MAP_REMAINS = re.compile(r":(?:process|type|f|value|time|index)\b|^\{|^[^{]*\}")
@@ -209,5 +209,6 @@ def _with_keywords(event: Fields) -> Fields:
     words = {name: as_integer(event[name]) for name in _REQUIRED}
     for name, word in words.items():
         if isinstance(word, str):
-            words[name] = Keyword(word.removeprefix(":") if name == "process" else word.lstrip(":").lower())
+            word = word.strip().removeprefix(":")
+            words[name] = Keyword(word if name == "process" else word.lower())
     return event | words

@@ -41,6 +41,7 @@ class _Field:
     """What the operations have shown of one skipped field."""
 
     line: int
+    is_number: bool
     count: int = 0
     values: set[str] = field(default_factory=set)
 
@@ -83,7 +84,7 @@ class KeyField:
             if value is None or isinstance(value, bool) or is_measured:
                 continue
             if name not in self._others and len(self._others) < _MOST_FIELDS:
-                self._others[name] = _Field(line)
+                self._others[name] = _Field(line, isinstance(value, int))
             if (seen := self._others.get(name)) is not None:
                 seen.count += counts
                 seen.values.add(repr(value))
@@ -111,6 +112,6 @@ class KeyField:
         if name == ENCLOSING:
             return len(seen.values) > 1
         # Go's `omitempty` leaves out the key 0.
-        values = len(seen.values) + (seen.count < self._operations)
+        values = len(seen.values) + (seen.is_number and seen.count < self._operations)
         is_serial = self._operations >= _SERIAL and len(seen.values) >= self._operations
         return values > 1 and not (is_serial and "key" not in name.lower())

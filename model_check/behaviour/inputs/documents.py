@@ -12,7 +12,8 @@ from collections.abc import Iterator
 
 from model_check.behaviour.input_lines import BadLine
 
-BEGINNING = re.compile(r'\s*(?:\[\s*\{\s*"|\{[ \t\r]*\n\s*")')
+BEGINNING = re.compile(r'(?:[^{\n]*\n)*?[ \t]*\[\s*\{\s*"|\s*\{[ \t\r]*\n\s*"')
+"""Other output, such as a comment, may stand before an array."""
 _SEPARATOR = re.compile(r"[\s,\ufeff]*")
 _ARRAY = re.compile(r'\[(?=\s*(?:\{\s*"|\]))')
 _OPEN_OBJECT = re.compile(r"\{[ \t\r]*\n")
@@ -59,7 +60,7 @@ class Document:
         """The end of an object. Of anything else, the end of the line: the reader judges that."""
         text = self._text
         try:
-            if in_array or text[start] == "{":
+            if in_array or _OPEN_OBJECT.match(text, start):
                 value, end = _LENIENT.raw_decode(text, start)
                 if isinstance(value, dict) or text[end : end + 1] in ",]":
                     return end

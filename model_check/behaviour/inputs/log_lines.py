@@ -102,7 +102,8 @@ class Records:
             check_text(number, text)
             raise BadLine(number, NO_OBJECT) from None
         if len(records) > 1:
-            raise BadLine(number, f"the line has {len(records)} objects; write one in each line")
+            fix = "write one in each line, or the whole file as one array"
+            raise BadLine(number, f"the line has {len(records)} objects; {fix}")
         return records[0] if records else None
 
     def _in_text(

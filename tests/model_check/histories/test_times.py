@@ -12,6 +12,10 @@ from model_check.histories.times import read_time
 CLOCKS = [
     '"2026-12-01T09:30:00.00000000#Z"',
     '"2026-12-01 09:30:00,000000000000000000000#+05:30"',
+    '"2026-12-01 09:30:00.00000000# +0000 UTC"',
+    '"2026-12-01 09:30:00.00000000# -0300 -03 m=+0.00000000#"',
+    '"2026/12/01 09:30:00.00000#"',
+    '"2026-12-01T09:30:00.00000000#+01:00[Europe/Berlin]"',
     '"20261201T093000.00000000#"',
     '"1969-12-31T23:59:59.99999999#Z"',
     '"9999-12-01T09:30:00.00000#Z"',
@@ -40,6 +44,10 @@ def test_short_and_long_times_keep_their_order_and_are_floats():
     times = [read_time(1, "at", f"2026-12-01T09:30:00.{digits}Z") for digits in ("099999999", "1", "100000001")]
     assert times[0] < times[1] < times[2]
     assert json.dumps(times[2]) == "1796117400.1"
+
+
+def test_gos_text_for_a_time_counts_its_zone():
+    assert read_time(1, "at", "2026-12-01 10:30:00.5 +0100 CET m=+12.000000001") == 1796117400.5
 
 
 @pytest.mark.parametrize("value", [10**400, "1e999", "1e-" + "9" * 30, "9" * 5000, True, "soon"], ids=range(6))
