@@ -166,7 +166,11 @@ def grounds_of(protocol: type[Protocol], outcomes: Collection[Discharge], search
         checked=checked,
         skipped=tuple(name for name in asked if name not in shown),
         assumed=tuple(missing),
-        caveats=(*_obstacles(protocol, searched), *beyond_solvers(checked, temporal), *searched.obstacles()),
+        caveats=(
+            *_obstacles(protocol, searched),
+            *beyond_solvers(checked, temporal),
+            *searched.obstacles(),
+        ),
     )
 
 

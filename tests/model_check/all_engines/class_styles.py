@@ -72,7 +72,10 @@ class Styles:
 
     def two_mixins(self, method):
         self._put(method, [])
-        self.above += [self._class("Loses", self._decoy(method)), self._class("Wins(Loses)", [self._undecorated(method)])]
+        self.above += [
+            self._class("Loses", self._decoy(method)),
+            self._class("Wins(Loses)", [self._undecorated(method)]),
+        ]
         self.cls.bases[:0] = [ast.Name("Wins"), ast.Name("Loses")]
 
     def assigned_in_class(self, method):
@@ -127,7 +130,10 @@ class Styles:
             longer.body = _lines(f"super().{method.name}({', '.join(a.arg for a in method.args.args[1:])})")
         # Only a variant's mixin may replace a property.
         variant = "" if _kind(method) == "action" else ", variant=True"
-        self.below += [self._class("Longer", [longer]), *_lines(f"class P(Longer, P{variant}): pass")]
+        self.below += [
+            self._class("Longer", [longer]),
+            *_lines(f"class P(Longer, P{variant}): pass"),
+        ]
 
 
 STYLES = [name for name in vars(Styles) if not name.startswith("_") and name != "apply"]

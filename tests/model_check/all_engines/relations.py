@@ -15,7 +15,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 HERE = Path(__file__).parent
-sys.path[:0] = [str(HERE / folder) for folder in (".", "..", "../explore/native", "../prove", "../..")]
+sys.path[:0] = [
+    str(HERE / folder) for folder in (".", "..", "../explore/native", "../prove", "../..")
+]
 from rewritings import REWRITINGS, protocols_in
 from spec_families import FAMILIES
 from spec_files import load
@@ -48,8 +50,12 @@ COMMANDS = {
     "check": lambda spec, depth: check(spec, engine="interpreter", max_depth=depth),
     "check, compiled": lambda spec, depth: check(spec, max_depth=depth, symmetry=True),
     "check --eager": lambda spec, _: check(spec, engine="interpreter", eager=True),
-    "simulate": lambda spec, _: simulate(spec, engine="interpreter", walks=3, steps=6, uniform=True),
-    "refine": lambda spec, depth: refine(spec, spec.ir.refinements[0].target, engine="interpreter", max_depth=depth),
+    "simulate": lambda spec, _: simulate(
+        spec, engine="interpreter", walks=3, steps=6, uniform=True
+    ),
+    "refine": lambda spec, depth: refine(
+        spec, spec.ir.refinements[0].target, engine="interpreter", max_depth=depth
+    ),
     "break": _break,
     "bmc": lambda spec, _: bmc(spec(), 2),
     "induct": lambda spec, _: induct(spec(), max_memory=10**6),
@@ -109,7 +115,11 @@ def _draft(chance, folder) -> Draft:
     protocol = _loaded(tree, {}, folder)()
     is_small, first = _states(protocol), protocol.initial_states()
     with guarded(protocol, "an invariant", None):
-        false = {p.name for p in protocol.ir.of_kind("invariant") if not all(protocol.holds(p, s) for s in first)}
+        false = {
+            p.name
+            for p in protocol.ir.of_kind("invariant")
+            if not all(protocol.holds(p, s) for s in first)
+        }
     for cls in protocols_in(tree):
         cls.body = [item for item in cls.body if getattr(item, "name", "") not in false]
     fits = {
@@ -118,7 +128,11 @@ def _draft(chance, folder) -> Draft:
         "break": is_small and bool(protocol.ir.rules),
         "induct": is_small,
     }
-    return Draft(ast.unparse(tree), None if is_small else 1, [name for name in COMMANDS if fits.get(name, True)])
+    return Draft(
+        ast.unparse(tree),
+        None if is_small else 1,
+        [name for name in COMMANDS if fits.get(name, True)],
+    )
 
 
 def _answer(command, spec, depth, names) -> tuple:
@@ -138,7 +152,12 @@ def _answer(command, spec, depth, names) -> tuple:
         # A mixin may hold any Python, so an idle method without any effect is not named there.
         if caveat.kind != "switched_off" and caveat.what != "nothing calls"
     ]
-    return result.verdict, getattr(result, "distinct_states", None), trace and len(trace.steps), caveats
+    return (
+        result.verdict,
+        getattr(result, "distinct_states", None),
+        trace and len(trace.steps),
+        caveats,
+    )
 
 
 def compare(seed: int, folder: Path, command: str = "") -> Comparison:
@@ -151,12 +170,20 @@ def compare(seed: int, folder: Path, command: str = "") -> Comparison:
             continue
         if command in ("", *draft.commands):
             break
-    weights = [weight for name, weight in zip(COMMANDS, _WEIGHTS, strict=True) if name in draft.commands]
+    weights = [
+        weight for name, weight in zip(COMMANDS, _WEIGHTS, strict=True) if name in draft.commands
+    ]
     command = command or chance.choices(draft.commands, weights)[0]
     plain = _loaded(ast.parse(draft.text), {}, folder)
-    actions = [action.name for action in plain.ir.actions if hasattr(plain, action.name) and chance.random() < 0.7]
+    actions = [
+        action.name
+        for action in plain.ir.actions
+        if hasattr(plain, action.name) and chance.random() < 0.7
+    ]
     has_liveness = any(p.kind in ir.TEMPORAL for p in plain.ir.properties)
-    plain.weakly_fair = fair = tuple(name for name in actions if has_liveness and "_net" not in name)
+    plain.weakly_fair = fair = tuple(
+        name for name in actions if has_liveness and "_net" not in name
+    )
     tree = ast.parse(draft.text)
     names = REWRITINGS[rewriting](tree, chance)
     # A proof covers both settings of a switch, unless a variant drops it.
@@ -173,7 +200,13 @@ def main(first: int, end: int) -> int:
     for seed in range(first, end):
         with tempfile.TemporaryDirectory() as folder:
             found = compare(seed, Path(folder))
-        counts.update([found.command, found.plain[0], "differences" if found.plain != found.rewritten else "equal"])
+        counts.update(
+            [
+                found.command,
+                found.plain[0],
+                "differences" if found.plain != found.rewritten else "equal",
+            ]
+        )
         if found.plain != found.rewritten:
             print(found, flush=True)  # noqa: T201  # a command
     print(dict(counts))  # noqa: T201  # likewise

@@ -65,12 +65,16 @@ def with_a_switch(tree, chance):
             method.body += _lines(chance.choice(_IN_ACTIONS))
             method.decorator_list = [ast.parse('action("used: {self.used}")', mode="eval").body]
     guard = chance.choice(_GUARDS)
-    cls.body += _lines(f"extra: Switch\nused: bool\n@action\ndef use(self):\n require({guard})\n self.used = True")
+    cls.body += _lines(
+        f"extra: Switch\nused: bool\n@action\ndef use(self):\n require({guard})\n self.used = True"
+    )
     if "has_extra" in guard:
         cls.body += _lines("def has_extra(self) -> bool: return self.extra")
     for part in chance.sample(_PARTS, chance.randint(0, len(_PARTS))):
         cls.body += _lines(part)
-    for call in (node for other in others for node in ast.walk(other) if isinstance(node, ast.Call)):
+    for call in (
+        node for other in others for node in ast.walk(other) if isinstance(node, ast.Call)
+    ):
         if ast.unparse(call.func) == "Base.state_of":
             call.keywords.append(ast.keyword("used", ast.parse("self.used", mode="eval").body))
     return {}

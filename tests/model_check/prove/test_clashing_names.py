@@ -3,8 +3,8 @@
 import pytest
 
 from ionian import SpecError, prove
-from model_check.prove import proof
 from model_check.behaviour.redefined import redefinitions
+from model_check.prove import proof
 from proofs import SHIPPED, shipped_proof
 
 SPEC = """
@@ -107,10 +107,13 @@ BASE = text(
     members="\n    def may(self) -> bool:\n        return True",
 )
 CHANGES = {
-    "good": "class P(Base):\n    def good(self) -> bool:\n        return True\n" + LEMMA.format("other"),
-    "may": "class P(Base):\n    def may(self) -> bool:\n        return False\n" + LEMMA.format("other"),
+    "good": "class P(Base):\n    def good(self) -> bool:\n        return True\n"
+    + LEMMA.format("other"),
+    "may": "class P(Base):\n    def may(self) -> bool:\n        return False\n"
+    + LEMMA.format("other"),
     "CAREFUL": "class P(Base):\n    CAREFUL = True\n" + LEMMA.format("other"),
-    "go": "class P(Base, variant=True):\n    @action\n    def go(self) -> None:\n        pass\n" + LEMMA.format("other"),
+    "go": "class P(Base, variant=True):\n    @action\n    def go(self) -> None:\n        pass\n"
+    + LEMMA.format("other"),
 }
 
 
@@ -131,7 +134,9 @@ def test_the_solver_leaves_a_false_claim_open(quickly, case):
 def test_the_report_says_that_a_proof_changes_its_spec(quickly, name):
     result = quickly(BASE + CHANGES[name])
     assert result.verdict == ("proved" if name == "go" else "inconclusive")  # `go` is a variant's
-    said = "not a proof of Base: this class changes" if name == "go" else "whose members it replaces:"
+    said = (
+        "not a proof of Base: this class changes" if name == "go" else "whose members it replaces:"
+    )
     assert f"{said} {name}" in " ".join(result.report.split())
 
 

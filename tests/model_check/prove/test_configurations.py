@@ -140,7 +140,11 @@ def test_what_is_switched_off_is_not_in_a_search(load_spec):
     off, on = poll(Scope(node=2, minutes=0)), poll(Scope(node=2, minutes=1))
     names = [{part.name for part in (*p.ir.variables, *p.ir.actions, *p.ir.properties)} for p in (off, on)]
     assert names[1] - names[0] == {"noted", "note", "all_noted"}
-    assert (off.scope, switches_off(off)[0].names, switches_off(on)) == (Scope(node=2), ("minutes",), ())
+    assert (off.scope, switches_off(off)[0].names, switches_off(on)) == (
+        Scope(node=2),
+        ("minutes",),
+        (),
+    )
     for engine in ("interpreter", "native"):
         assert [check(p, engine=engine).distinct_states for p in (off, on)] == [4 * 3**2, 4 * 4**2]
     with pytest.raises(ScopeError, match="`minutes` is a switch: write 1 for on or 0 for off, got 2"):
