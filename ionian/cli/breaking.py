@@ -10,14 +10,27 @@ from rich.text import Text
 
 from ionian.cli.common import after_counterexample, engine_option, full_option, rebuild, stats_option, workers_option
 from ionian.cli.files import html_option, output_option, write_counterexample, write_json
-from ionian.report.check import console, live_progress, print_end, print_next, print_origin, print_result, put
+from ionian.report.check import (
+    console,
+    live_progress,
+    print_end,
+    print_next,
+    print_origin,
+    print_result,
+    put,
+)
 from model_check.behaviour.interrupts import report
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.behaviour.wording import counted, duration
 from model_check.explore.removals import Removals
 from model_check.explore.result import Result
-from model_check.explore.rule_removal import RemovalResult, experiments_for, run_experiment, with_covering
+from model_check.explore.rule_removal import (
+    RemovalResult,
+    experiments_for,
+    run_experiment,
+    with_covering,
+)
 from spec.language import SpecError
 from spec.language.errors import did_you_mean
 from spec.language.values import rule_id
@@ -39,7 +52,8 @@ def break_rules(
     """Remove each rule in turn: what goes wrong?
 
     Each rule of SPEC is removed and the protocol checked again, in a scope just large enough to show what the rule prevents. Exit status: 0 if
-    each removal violates a property, 1 if one does not or if SPEC is violated with all its rules, 3 if a search was stopped.
+    each removal violates a property, 1 if one does not or if SPEC is violated with all its rules,
+    3 if a search was stopped.
     """
     if html_file is not None and len(rules) != 1:
         raise click.UsageError("--html shows the run of one rule; choose the rule with --rule RULE")
@@ -96,7 +110,12 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: b
     if result.verdict == "violated":
         what = Text(f"breaks {result.property} in {counted(removal.length, 'step')}", style="not bold")
     else:
-        what = Text("breaks nothing" if result.verdict == "holds" else f"not known: {result.stopped or result.objection}", style="bold red")
+        what = Text(
+            "breaks nothing"
+            if result.verdict == "holds"
+            else f"not known: {result.stopped or result.objection}",
+            style="bold red",
+        )
     out.print(Text(f"{removal.rule}: ", style="bold") + what)
     same_cover = {None: "", True: " --cover", False: " --no-cover"}[cover]
     same_engine = "" if engine == "native" else f" --engine {engine}"
@@ -120,10 +139,20 @@ def _sum_up(removals: Removals) -> None:
         which = f"Each of these {necessary} rules" if necessary > 1 else "This rule"
         put(out, f"{which} is necessary: removing it violates a property.", 0, style="bold green")
     else:
-        put(out, f"{necessary} of {counted(len(chosen), 'rule')} shown to be necessary", 0, style="bold")
+        put(
+            out,
+            f"{necessary} of {counted(len(chosen), 'rule')} shown to be necessary",
+            0,
+            style="bold",
+        )
     _print_caveats(removals)
 
 
 def _print_caveats(removals: Removals) -> None:
     for caveat in removals.caveats:
-        put(console(), str(caveat), 0, style="bold red" if caveat.effect == "not_green" else "yellow")
+        put(
+            console(),
+            str(caveat),
+            0,
+            style="bold red" if caveat.effect == "not_green" else "yellow",
+        )

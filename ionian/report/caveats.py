@@ -12,7 +12,7 @@ from model_check.behaviour.caveats import NOT_COVERED, Caveat, obstacle
 
 
 def meaning(found: str, caveats: Iterable[Caveat], joint: str = "; ") -> str:
-    """The text after the verdict's word: what was found, or else the obstacle. Then the findings."""
+    """The text after the verdict's word: what was found or the obstacle, then the findings."""
     listed = [caveat for caveat in caveats if not caveat.routine]
     first = obstacle(listed)
     if first is not None:

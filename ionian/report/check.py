@@ -120,7 +120,9 @@ def print_result(out: Console, result: Result, *, full: bool = False, stats: boo
     print_end(out, result, _where(result), full=full, joint="; but ")
 
 
-def print_end(out: Console, result: EngineResult, found: str, *, full: bool, joint: str = "; ") -> None:
+def print_end(
+    out: Console, result: EngineResult, found: str, *, full: bool, joint: str = "; "
+) -> None:
     """Print the end of a report: the counterexample, if there is one, then the verdict."""
     if result.trace is not None and result.explanation is not None:
         out.print()
@@ -130,7 +132,7 @@ def print_end(out: Console, result: EngineResult, found: str, *, full: bool, joi
 
 
 def print_judgement(out: Console, result: Judged, found: str, joint: str = "; ") -> None:
-    """Print a result's verdict with all its caveats. `found` is its meaning if none rules it out."""
+    """Print a verdict with all its caveats. `found` is its meaning, unless one rules it out."""
     caveats = result.caveats
     print_verdict(out, result.verdict, meaning(found, caveats, joint if result else "; "))
     for line in routine_lines(caveats):
@@ -356,9 +358,12 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
         print_images(out, result.abstract, result.trace, result.images)
         out.print()
     if result.trace is not None:
-        print_judgement(out, result, f"step {len(result.trace.steps)} is not a step of {result.abstract}")
+        print_judgement(
+            out, result, f"step {len(result.trace.steps)} is not a step of {result.abstract}"
+        )
         return
-    found = f"every step is a step of {result.abstract} or a stutter, in every reachable state of this scope{depth}"
+    where = f"in every reachable state of this scope{depth}"
+    found = f"every step is a step of {result.abstract} or a stutter, {where}"
     print_judgement(out, result, found, "; but ")
 
 

@@ -138,7 +138,9 @@ def _print_small_step(out: Console, protocol: type[Protocol], without: frozenset
 
 def _meaning(proof: Proof) -> str:
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
-        return refuted(proof.cross_check.refutation, _why_refuted(proof, proof.cross_check.refutation))
+        return refuted(
+            proof.cross_check.refutation, _why_refuted(proof, proof.cross_check.refutation)
+        )
     if proof.stopped and not proof.open:
         return f"{proof.stopped} before CPython had searched small scopes"
     if proof.stopped:

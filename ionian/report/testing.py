@@ -27,7 +27,11 @@ def assert_holds(spec: Protocol | type[Protocol], scope: Scope | None = None, *,
     missed = [name for caveat in failing for name in caveat.names if name not in unreached]
     if not result or missed:
         what = "the scope hides runs that matter to" if result.needs_history in missed else "never reached"
-        found = result.verdict if not result else f"{what} {', '.join(missed)}. Raise the scope, or allow it: unreached={missed}"
+        found = (
+            result.verdict
+            if not result
+            else f"{what} {', '.join(missed)}. Raise the scope, or allow it: unreached={missed}"
+        )
         text = io.StringIO()
         print_result(console(text), result)
         raise AssertionError(f"{protocol!r}: {found}\n\n{text.getvalue()}")

@@ -32,8 +32,8 @@ Also in this folder:
 - `evaluation.py`, `trace.py`: steps and behaviours under CPython.
 - `run.py`, `run_values.py`, `lookups.py`: a behaviour whose steps are given.
 - `verdict.py`, `gate.py`: verdicts, exit statuses and JSON; what every green verdict must show.
-- `caveats.py`, `spec_caveats.py`: what a verdict does not cover, and the part of it that lies in the spec.
-- `no_effect.py`, `redefined.py`, `switches.py`: what a spec declares in vain, replaces, or has switched off.
+- `caveats.py`, `spec_caveats.py`: what a verdict does not cover; the part that lies in the spec.
+- `no_effect.py`, `redefined.py`, `switches.py`: what a spec declares in vain, replaces or turns off.
 - `deadlock.py`, `edge.py`: explains a deadlock, and tells it from the edge of the scope.
 - `senders.py`: which step sent a message in a channel.
 - `fairness.py`, `endless.py`: fairness conditions, and loops that violate liveness.

@@ -1,4 +1,4 @@
-"""What a verdict does not cover: all that was assumed, replaced, switched off, skipped or unreached.
+"""What a verdict does not cover: what was assumed, replaced, turned off, skipped or unreached.
 
 Every result has one list of caveats. The gate, the terminal, JSON and the `assert_` functions read
 this list and add nothing to it, so they cannot disagree.

@@ -165,7 +165,11 @@ def abstraction(protocol: Protocol, refinement: str) -> tuple[Protocol, ir.Refin
         raise SpecError(message, mapping.place.file, mapping.place.line, mapping.place.column)
     systems = {name: system for name, system in protocol.quorum_systems.items() if name in names}
     shared = (*dict(protocol.ir.switches), *protocol.dropped_switches)
-    given = {**(target.default_scope or Scope()).sizes, **dict.fromkeys(shared, 0), **protocol.scope.sizes}
+    given = {
+        **(target.default_scope or Scope()).sizes,
+        **dict.fromkeys(shared, 0),
+        **protocol.scope.sizes,
+    }
     sizes = {name: given.get(name, 0) for name in (*names, *dict(target.ir.switches))}
     # The mapping sets every variable. One of a part that is off must keep its initial value.
     return with_variables_of(target.ir, target(Scope(**sizes), quorums=systems)), mapping

@@ -88,11 +88,19 @@ def explain(protocol: Protocol, name: str, state: State, after: State | None = N
     if focus is None:
         return whole
     place = shown_place(focus.file, focus.node.lineno)
-    return replace(whole, conjunct=focus.failure, conjunct_place=place, given=focus.given, values=_values(focus))
+    return replace(
+        whole,
+        conjunct=focus.failure,
+        conjunct_place=place,
+        given=focus.given,
+        values=_values(focus),
+    )
 
 
-def name_only(protocol: Protocol, name: str, *states: State, arguments: tuple[Any, ...] = ()) -> Explanation:
-    """Like `explain`, but it evaluates nothing: the whole property stands for the part that fails."""
+def name_only(
+    protocol: Protocol, name: str, *states: State, arguments: tuple[Any, ...] = ()
+) -> Explanation:
+    """Like `explain`, but it evaluates nothing, and so names no part of the property."""
     prop = next((p for p in protocol.ir.properties if p.name == name), None)
     if prop is None:
         return _explain_types(protocol, states[0])

@@ -58,7 +58,7 @@ def objection(grounds: Grounds) -> str:
 
 
 def no_step(constraints: tuple[str, ...] = (), fix: str = "") -> Caveat:
-    """The obstacle for an engine that has seen only first states. They say nothing about a protocol."""
+    """The obstacle for an engine that has seen only first states."""
     if constraints and not fix:
         fix = f"check that the first state satisfies {' and '.join(constraints)}, and the guards"
     fix = fix or "check the guards of the actions in the first state"

@@ -103,14 +103,19 @@ def uncleared(protocol: ir.ProtocolIR) -> list[str]:
 
 
 def _resets(store: ir.Store, initial: list[ir.Store]) -> bool:
-    """Whether an assignment may give its variable the initial value, or a constant if that varies."""
-    firsts = [v for first in initial if first.variable == store.variable for v in _values(first.value)]
+    """Whether an assignment may give the initial value, or any constant if that one varies."""
+    firsts = [
+        v for first in initial if first.variable == store.variable for v in _values(first.value)
+    ]
     varies = not all(map(_is_constant, firsts))
-    return any(value in firsts or (varies and _is_constant(value)) or _shrinks(value) for value in _values(store.value))
+    return any(
+        value in firsts or (varies and _is_constant(value)) or _shrinks(value)
+        for value in _values(store.value)
+    )
 
 
 def _restores(store: ir.Store, volatile: set[str], in_a_crash: bool) -> bool:
-    """Whether an assignment copies stable storage. Within a crash, it may also calculate with it."""
+    """Whether an assignment copies stable storage. In a crash, it may also calculate."""
     for value in _values(store.value):
         is_copy = isinstance(value, ir.Read) and value.variable not in volatile
         if is_copy or (in_a_crash and _may_come_from_disk(value)):
@@ -158,7 +163,9 @@ def _shrinks(value: ir.Expr) -> bool:
 def misspelled_settings(spec: type[Protocol]) -> Iterator[Caveat]:
     """A caveat for each unused attribute that resembles a setting, such as `weak_fair`."""
     used = {*dir(Protocol), *Protocol.__annotations__, *reading_of(spec).numbers}
-    members = {name: member for owner in owners_of(spec, Protocol) for name, member in vars(owner).items()}
+    members = {
+        name: member for owner in owners_of(spec, Protocol) for name, member in vars(owner).items()
+    }
     for name, member in members.items():
         if name in used or callable(member) or isinstance(member, property):
             continue

@@ -28,7 +28,9 @@ class Redefinitions:
 
     def caveat(self, lead: str) -> Caveat:
         """The changes as a note."""
-        return Caveat("replaced", f"{lead}: this class changes {', '.join(self.names)}", routine=True)
+        return Caveat(
+            "replaced", f"{lead}: this class changes {', '.join(self.names)}", routine=True
+        )
 
 
 def redefinitions(proof: type[Protocol]) -> Redefinitions | None:
@@ -47,7 +49,9 @@ def _redefinitions(proof: type[Protocol]) -> Redefinitions | None:
     added = [cls for cls in proof.__mro__ if not any(cls in spec.__mro__ for spec in specs)]
     found = None
     for spec in specs:
-        changes = [(name, _protocol_of(cls, classes)) for cls in added for name in _replaced(spec, cls)]
+        changes = [
+            (name, _protocol_of(cls, classes)) for cls in added for name in _replaced(spec, cls)
+        ]
         if unmeant := [name for name, protocol in changes if not protocol.is_variant]:
             return Redefinitions(spec, tuple(dict.fromkeys(unmeant)), is_meant=False)
         if changes and found is None:
@@ -97,7 +101,7 @@ def _replaced(spec: type[Protocol], cls: type) -> list[str]:
 
 
 def _helpers_and_claims(spec: ir.ProtocolIR) -> set[str]:
-    """The safety properties and mappings of a spec, and the helpers that they and its steps call."""
+    """A spec's safety properties and mappings, and the helpers that they and its steps call."""
     own = [p for p in spec.safety_properties if not p.topic]
     claims = {p.name for p in own} | {r.name for r in spec.refinements}
     mapped = (value for mapping in spec.refinements for _, value in mapping.assignments)

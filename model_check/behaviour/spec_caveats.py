@@ -44,7 +44,9 @@ def unasked(protocol: ir.ProtocolIR, checked: Collection[str]) -> tuple[Caveat, 
 
 def _left_out(spec: type[Protocol]) -> tuple[Caveat, ...]:
     """The spec's own words for what it lacks. Without any, the parts that a variant has dropped."""
-    owner = next(cls for cls in spec.__mro__ if {"dropped_actions", "dropped_switches"} & vars(cls).keys())
+    owner = next(
+        cls for cls in spec.__mro__ if {"dropped_actions", "dropped_switches"} & vars(cls).keys()
+    )
     is_explained = bool(vars(owner).get("leaves_out"))
     dropped = () if is_explained else (*spec.dropped_actions, *spec.dropped_switches)
     return (

@@ -51,7 +51,9 @@ def switched_off_values(protocol: Protocol, initial: State | None) -> dict[str, 
         states = with_variables_of(defined, protocol).initial_states()
     known = set(() if initial is None else initial.items())
     fitting = [state for state in states if known <= set(state.items())] or states
-    return {name: value for state in fitting[:1] for name, value in state.items() if name not in kept}
+    return {
+        name: value for state in fitting[:1] for name, value in state.items() if name not in kept
+    }
 
 
 def _names(protocol: ir.ProtocolIR) -> set[str]:

@@ -103,11 +103,14 @@ class EngineResult(Judged):
 
     @property
     def caveats(self) -> tuple[Caveat, ...]:
-        """All that the verdict does not cover. A counterexample or an early end leaves few to name."""
+        """All that the verdict does not cover. A violation or an early end leaves few to name."""
         if self.trace is not None:
             return self.context()
         if self.stopped:
-            return (Caveat("skipped", f"stopped: {self.stopped}", (), self.so_far(), "not_green"), *self.context())
+            return (
+                Caveat("skipped", f"stopped: {self.stopped}", (), self.so_far(), "not_green"),
+                *self.context(),
+            )
         grounds = self.grounds()
         return self.context() if grounds is None else (*caveats_of(grounds), *self.of_spec())
 
@@ -199,7 +202,9 @@ def words_of_start(start: Trace | None, source: str = "a given trace") -> str:
     return "" if start is None else f"the state after step {len(start.steps)} of {source}"
 
 
-def confirm(protocol: Protocol, name: str, trace: Trace, explain: Explainer = explain) -> tuple[Trace, Explanation]:
+def confirm(
+    protocol: Protocol, name: str, trace: Trace, explain: Explainer = explain
+) -> tuple[Trace, Explanation]:
     """The trace, marked with the property that its end violates, and the explanation. Raises EngineError if it is not violated."""
     explanation = violation(protocol, name, trace, explain)
     if explanation is None:
@@ -208,7 +213,9 @@ def confirm(protocol: Protocol, name: str, trace: Trace, explain: Explainer = ex
     return replace(trace, violates=name), explanation
 
 
-def violation(protocol: Protocol, name: str, trace: Trace, explain: Explainer = explain) -> Explanation | None:
+def violation(
+    protocol: Protocol, name: str, trace: Trace, explain: Explainer = explain
+) -> Explanation | None:
     """Why the last state, the last step or the loop of a trace violates a property. None if it does not, or if the property is unknown."""
     state = trace.states[-1]
     if name == DEADLOCK:

@@ -60,7 +60,9 @@ class BmcResult(EngineResult):
         if self.cross_check is None:
             return None
         caveats = tuple(self._caveats(self.cross_check))
-        return Grounds(judged=self.cross_check.states, unit="state", checked=self.properties, caveats=caveats)
+        return Grounds(
+            judged=self.cross_check.states, unit="state", checked=self.properties, caveats=caveats
+        )
 
     def _caveats(self, searched: CrossCheck) -> Iterator[Caveat]:
         if searched.hidden:
@@ -71,12 +73,21 @@ class BmcResult(EngineResult):
             yield no_step(self.bounds.constraints)
         if self.origin.protocol is not None:
             yield from unasked(self.origin.protocol.ir, (*self.properties, *self.not_checked))
-        bounds = {"runs beyond the constraints": self.bounds.constraints, "runs from other states": self.bounds.start}
-        yield from naming("skipped", NOT_COVERED, (name for name in bounds if bounds[name]), routine=True)
+        bounds = {
+            "runs beyond the constraints": self.bounds.constraints,
+            "runs from other states": self.bounds.start,
+        }
+        yield from naming(
+            "skipped", NOT_COVERED, (name for name in bounds if bounds[name]), routine=True
+        )
 
     def so_far(self) -> str:
         """The depth that was finished."""
-        return f"no violation within {counted(self.depth, 'step')}" if self.depth >= 0 else "nothing was checked"
+        return (
+            f"no violation within {counted(self.depth, 'step')}"
+            if self.depth >= 0
+            else "nothing was checked"
+        )
 
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""

@@ -76,7 +76,9 @@ class InductionResult(EngineResult):
         if self.untested:
             fix = "inductive only if all properties are: leave out --property"
         if self.goals:
-            yield from naming("assumed", "assumed without proof", (*self.untested, *limits), fix, "not_green")
+            yield from naming(
+                "assumed", "assumed without proof", (*self.untested, *limits), fix, "not_green"
+            )
 
     @property
     def verdict(self) -> Verdict:

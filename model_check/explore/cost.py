@@ -65,7 +65,9 @@ class Costs:
 
     def _within(self, binders: Iterable[ir.Binder], cost: int) -> int:
         for binder in reversed(list(binders)):
-            cost = self._of(binder.domain) + self._count(binder) * (cost + self._sum(binder.filters))
+            cost = self._of(binder.domain) + self._count(binder) * (
+                cost + self._sum(binder.filters)
+            )
         return cost
 
     def _count(self, binder: ir.Binder) -> int:

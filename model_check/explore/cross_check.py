@@ -96,7 +96,9 @@ class CrossCheck:
     @property
     def is_stuck(self) -> bool:
         """Whether there are first states, and it is certain that none of them has a step."""
-        return self.states > 0 and all(each.complete and not each.has_steps for each in self.searched)
+        return self.states > 0 and all(
+            each.complete and not each.has_steps for each in self.searched
+        )
 
     def obstacles(self) -> Iterator[Caveat]:
         """What the search has found against a green verdict, short of a violation."""

@@ -16,7 +16,16 @@ from model_check.behaviour.deadlock import is_deadlock
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, abstraction, attempts, guarded, may_end, successors, well_typed
 from model_check.explore import memory
 from model_check.explore.audit.sample import Sample
-from model_check.explore.contract import BY_STUTTER, ActionCoverage, Options, Outcome, Progress, Violation, end_after, ending_in_order
+from model_check.explore.contract import (
+    BY_STUTTER,
+    ActionCoverage,
+    Options,
+    Outcome,
+    Progress,
+    Violation,
+    end_after,
+    ending_in_order,
+)
 from model_check.explore.estimate import estimate
 from model_check.explore.reduction.messages import MessageReduction, only_sends
 from spec.language import IonianError, Map, Protocol, Seq, Sort, SpecError, State, Window, ir

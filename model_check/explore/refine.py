@@ -124,7 +124,9 @@ def refine(
         return _refine_by_all(protocol, mapping, options, on)
 
 
-def _refine_by_all(protocol: Protocol, mapping: ir.Refinement, options: Options, on: str | None) -> RefinementResult:
+def _refine_by_all(
+    protocol: Protocol, mapping: ir.Refinement, options: Options, on: str | None
+) -> RefinementResult:
     """Check a mapping, then all others to the same protocol."""
     result = _refine_by(protocol, mapping, options, on)
     for other in protocol.ir.refinements:
@@ -149,7 +151,10 @@ def _confirmed(protocol: Protocol, result: RefinementResult) -> RefinementResult
     judge = RefinementMapping(protocol, result.mapping)
     trace = next((Trace(result.origin, s) for s in protocol.initial_states() if not judge.allows_initially(s)), result.trace)
     if trace is not None:
-        result.trace, result.images = replace(trace, violates=result.mapping), refused_images(protocol, result.mapping, trace)
+        result.trace, result.images = (
+            replace(trace, violates=result.mapping),
+            refused_images(protocol, result.mapping, trace),
+        )
         if not result.images:
             raise EngineError(f"internal error: the engine refuses step {len(trace.steps)}, CPython finds it allowed; please report it")
     return result

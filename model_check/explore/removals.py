@@ -35,7 +35,11 @@ class Removals(Judged):
     """The searches with all rules."""
 
     def add(
-        self, removal: RemovalResult, workers: int, engine: str, progress: Callable[[Progress], None]
+        self,
+        removal: RemovalResult,
+        workers: int,
+        engine: str,
+        progress: Callable[[Progress], None],
     ) -> None:
         """Note a result. If it is the first violation in its scope, search there with all rules."""
         self.found.append(removal)
@@ -45,13 +49,17 @@ class Removals(Judged):
         if not is_shipped(self.protocol) and experiment.scope not in self.intact:
             intact = self.protocol(experiment.scope)
             limit = SECONDS_WITH_ALL_RULES
-            self.intact[experiment.scope] = search_all(intact, experiment, workers, progress, engine, limit)
+            self.intact[experiment.scope] = search_all(
+                intact, experiment, workers, progress, engine, limit
+            )
 
     @property
     def violated(self) -> Result | None:
         """A violation of the protocol with all its rules, if one was found."""
         found = (*(removal.with_the_rule for removal in self.found), *self.intact.values())
-        return next((result for result in found if result is not None and result.trace is not None), None)
+        return next(
+            (result for result in found if result is not None and result.trace is not None), None
+        )
 
     @property
     def is_interrupted(self) -> bool:
@@ -75,13 +83,21 @@ class Removals(Judged):
 
     def _undecided(self) -> Iterator[Caveat]:
         if untried := len(self.chosen) - len(self.found):
-            yield Caveat("skipped", f"interrupted: {counted(untried, 'rule')} not tried", effect="not_green")
-        unknown = (removal.rule for removal in self.found if removal.result.verdict == "inconclusive")
+            yield Caveat(
+                "skipped", f"interrupted: {counted(untried, 'rule')} not tried", effect="not_green"
+            )
+        unknown = (
+            removal.rule for removal in self.found if removal.result.verdict == "inconclusive"
+        )
         yield from naming("skipped", "not known", unknown, effect="not_green")
         for scope, result in self.intact.items():
             if result.stopped:
-                found = f"the spec holds with all rules at {scope}: that search was stopped ({result.stopped})"
-                yield Caveat("assumed", f"assumed: {found}", effect="not_green" if self.is_interrupted else "note")
+                found = f"the spec holds with all rules at {scope} (stopped: {result.stopped})"
+                yield Caveat(
+                    "assumed",
+                    f"assumed: {found}",
+                    effect="not_green" if self.is_interrupted else "note",
+                )
 
     def to_json(self) -> dict[str, Any]:
         """The verdict, and a row for each rule."""

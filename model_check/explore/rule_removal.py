@@ -69,7 +69,10 @@ class RemovalResult:
 
     def to_json(self) -> dict[str, Any]:
         """The row as JSON values."""
-        figures = {name: getattr(self.result, name) for name in ("verdict", "distinct_states", "trace", "caveats")}
+        figures = {
+            name: getattr(self.result, name)
+            for name in ("verdict", "distinct_states", "trace", "caveats")
+        }
         asked = {"rule": self.rule, "scope": dict(self.experiment.scope.sizes), "constraints": self.experiment.constraints}
         asked |= {"actions": self.experiment.actions} if self.experiment.actions else {}
         shown = self.result.trace.origin.scope.sizes if self.result.trace is not None else None
@@ -248,7 +251,7 @@ EXPERIMENTS["DurableRaft"] = (*_figure_2_on_disks(), *_disks(), *_reads_on_disks
 
 
 def is_shipped(protocol: type[Protocol]) -> bool:
-    """Whether the table has the experiments of a protocol. Such a one is right with all its rules."""
+    """Whether the table has a protocol's experiments. Such a one is right with all its rules."""
     return protocol.__module__.startswith("spec.") and protocol.__name__ in EXPERIMENTS
 
 
@@ -264,7 +267,9 @@ def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
     ladder = Ladder.of(protocol)
     found = []
     for rule, name in protocol.ir.rules:
-        rung = ladder.showing([rule]) or Rung(scope.replace(**switches_for(protocol.ir, rule, scope)))
+        rung = ladder.showing([rule]) or Rung(
+            scope.replace(**switches_for(protocol.ir, rule, scope))
+        )
         cover = is_eager_by_default(protocol(rung.scope)) and not rung.unreduced
         found.append(Experiment(name, rung.scope, cover=cover))
     return tuple(found)
@@ -311,10 +316,19 @@ def search_all(
     max_time: float | None = None,
 ) -> Result:
     """Search a protocol within the bounds of an experiment: for safety, then for liveness."""
-    search = partial(check, protocol, engine=engine, workers=workers, progress=progress, max_time=max_time)
+    search = partial(
+        check, protocol, engine=engine, workers=workers, progress=progress, max_time=max_time
+    )
     safety = experiment.properties or properties_of(protocol)
-    result = search(symmetry=not experiment.quorums, cover=experiment.cover, constraints=experiment.constraints, properties=safety)
-    if result and (temporal := tuple(p.name for p in protocol.ir.properties if p.kind in ir.TEMPORAL)):
+    result = search(
+        symmetry=not experiment.quorums,
+        cover=experiment.cover,
+        constraints=experiment.constraints,
+        properties=safety,
+    )
+    if result and (
+        temporal := tuple(p.name for p in protocol.ir.properties if p.kind in ir.TEMPORAL)
+    ):
         # The rule may serve liveness, which needs a search without symmetry.
         return search(constraints=experiment.constraints, properties=temporal)
     return result
@@ -336,4 +350,9 @@ def _with_the_rule(intact: Protocol, result: Result) -> Result | None:
     explanation = violation(intact, found.violates, trace)
     if explanation is None:
         return None
-    return replace(result, origin=trace.origin, trace=replace(trace, violates=found.violates), explanation=explanation)
+    return replace(
+        result,
+        origin=trace.origin,
+        trace=replace(trace, violates=found.violates),
+        explanation=explanation,
+    )

@@ -32,9 +32,17 @@ def obstacles(result: Result) -> Iterator[Caveat]:
     if result.unjudged is not None:
         found = f"{result.unjudged.violates} fails in the run above"
         fix = "raise the scope, or let a guard bound that action"
-        yield Caveat("skipped", f"{found}, but a fair action would leave the scope there", (), fix, "not_green")
+        yield Caveat(
+            "skipped",
+            f"{found}, but a fair action would leave the scope there",
+            (),
+            fix,
+            "not_green",
+        )
     if set(result.checked) <= {DEADLOCK}:
-        yield from naming("skipped", "not checked", result.not_checked, _LIVENESS_NEEDS, "not_green")
+        yield from naming(
+            "skipped", "not checked", result.not_checked, _LIVENESS_NEEDS, "not_green"
+        )
     if not result.checked:
         yield Caveat("skipped", NO_PROPERTY, (), "mark one with @invariant", "not_green")
     has_moved = result.generated_states or any(count.enabled for count in result.coverage.values())
@@ -58,7 +66,9 @@ def unreached(result: Result) -> Iterator[Caveat]:
     ):
         yield from naming("never_reached", what, names, fix, "fails_assertion")
     beyond = filter(None, [result.needs_history])
-    yield from naming("skipped", "violated beyond the scope of unread history", beyond, "", "fails_assertion")
+    yield from naming(
+        "skipped", "violated beyond the scope of unread history", beyond, "", "fails_assertion"
+    )
 
 
 def cut_short(result: Result) -> tuple[Caveat, ...]:
@@ -70,7 +80,9 @@ def cut_short(result: Result) -> tuple[Caveat, ...]:
 def never_taken(result: Result) -> tuple[Caveat, ...]:
     """The actions whose guards were never true."""
     idle = (name for name, count in result.coverage.items() if not count.enabled)
-    return naming("never_reached", "never taken", (name for name in idle if name not in result.left_scope))
+    return naming(
+        "never_reached", "never taken", (name for name in idle if name not in result.left_scope)
+    )
 
 
 def extent(result: Result) -> Iterator[Caveat]:
@@ -114,13 +126,20 @@ def fairness_hints(protocol: Protocol) -> Iterator[Caveat]:
     """What may explain an endless counterexample better than a fault of the protocol."""
     yield from misspelled_settings(type(protocol))
     if not Fairness(protocol).entries:
-        fix = f'name the actions that happen in the end: weakly_fair = ("{protocol.ir.actions[0].name}",)'
-        yield Caveat("assumed", "no action is fair, so a run may stop anywhere", (), fix, routine=True)
+        example = next((action.name for action in protocol.ir.actions), "action")
+        fix = f'name the actions that happen in the end: weakly_fair = ("{example}",)'
+        yield Caveat(
+            "assumed", "no action is fair, so a run may stop anywhere", (), fix, routine=True
+        )
 
 
 def _blocked(result: Result) -> list[str]:
     """The actions that only the scope made impossible."""
-    return [name for name, count in result.coverage.items() if not count.enabled and name in result.left_scope]
+    return [
+        name
+        for name, count in result.coverage.items()
+        if not count.enabled and name in result.left_scope
+    ]
 
 
 def _raising(result: Result, actions: set[str]) -> str:
@@ -148,5 +167,7 @@ def _how_to_see_deadlocks(ladder: Ladder, result: Result) -> str:
     if scope is None or result.origin.without:
         return ""
     sizes = dict.fromkeys(own, 0) | dict(scope.sizes)
-    changed = [f"{scope_option(name)} {size}" for name, size in sizes.items() if own.get(name) != size]
+    changed = [
+        f"{scope_option(name)} {size}" for name, size in sizes.items() if own.get(name) != size
+    ]
     return f"add {' '.join(['--no-eager', *changed])}"

@@ -40,7 +40,12 @@ class Simulation(EngineResult, Walked):
 
     def grounds(self) -> Grounds:
         """What the walks checked, for the gate."""
-        return Grounds(judged=self.distinct_states, unit="state", checked=self.properties, caveats=tuple(self._caveats()))
+        return Grounds(
+            judged=self.distinct_states,
+            unit="state",
+            checked=self.properties,
+            caveats=tuple(self._caveats()),
+        )
 
     def _caveats(self) -> Iterator[Caveat]:
         if not self.properties:
@@ -50,7 +55,9 @@ class Simulation(EngineResult, Walked):
         yield Caveat("skipped", "other runs were not checked")
         yield from naming("skipped", "not checked", self.not_checked)
         more = "raise --walks, --steps or the scope" if self.steps else ""
-        yield from naming("never_reached", "never taken", self.never_taken, "" if self.never_reached else more)
+        yield from naming(
+            "never_reached", "never taken", self.never_taken, "" if self.never_reached else more
+        )
         yield from naming("never_reached", "never reached", self.never_reached, more)
         if self.is_unaudited:
             yield UNAUDITED

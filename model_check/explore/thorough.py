@@ -54,7 +54,9 @@ class Climb(EngineResult):
     def _of_ladder(self) -> Iterator[Caveat]:
         ladder = self.ladder
         if wrong := [rule for rule in self.origin.without if ladder.showing([rule])]:
-            yield Caveat("never_reached", f"the ladder expects a violation without: {ladder.written(wrong)}")
+            yield Caveat(
+                "never_reached", f"the ladder expects a violation without: {ladder.written(wrong)}"
+            )
         if ladder.on_no_rung:
             yield Caveat("never_reached", f"no rung tests: {ladder.written(ladder.on_no_rung)}")
         reached: dict[str, bool] = {}
@@ -63,19 +65,27 @@ class Climb(EngineResult):
                 reached[name] = reached.get(name, False) or count.enabled > 0
             for name, depth in result.witnesses.items():
                 reached[name] = reached.get(name, False) or depth is not None
-        yield from naming("never_reached", "never reached", (name for name in reached if not reached[name]))
+        yield from naming(
+            "never_reached", "never reached", (name for name in reached if not reached[name])
+        )
 
     def of_spec(self) -> tuple[Caveat, ...]:
         """What limits every rung. One rung makes up for what another lacks."""
         of_rungs = [result.caveats for result in self.green]
         shared: list[Caveat] = []
         for caveat in of_rungs[-1] if of_rungs else ():
-            alike = [[other for other in others if other.what == caveat.what] for others in of_rungs]
+            alike = [
+                [other for other in others if other.what == caveat.what] for others in of_rungs
+            ]
             if not all(alike) or caveat.what in _UNREACHED:
                 continue
-            names = [n for n in caveat.names if all(any(n in c.names for c in some) for some in alike)]
+            names = [
+                n for n in caveat.names if all(any(n in c.names for c in some) for some in alike)
+            ]
             if names or not caveat.names:
-                shared.append(replace(caveat, names=tuple(names), fix="" if caveat.routine else caveat.fix))
+                shared.append(
+                    replace(caveat, names=tuple(names), fix="" if caveat.routine else caveat.fix)
+                )
         return tuple(shared)
 
     def to_json(self) -> dict[str, object]:

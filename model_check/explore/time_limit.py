@@ -41,9 +41,15 @@ class TimeLimit:
     """
 
     def __init__(
-        self, seconds: float | None, *, counts_preparation: bool = True, interrupts_search: bool = True
+        self,
+        seconds: float | None,
+        *,
+        counts_preparation: bool = True,
+        interrupts_search: bool = True,
     ) -> None:
-        self._seconds = math.inf if seconds is None or math.isnan(seconds) else max(seconds, LEAST_PREPARATION)
+        self._seconds = (
+            math.inf if seconds is None or math.isnan(seconds) else max(seconds, LEAST_PREPARATION)
+        )
         self._counts_preparation, self._interrupts_search = counts_preparation, interrupts_search
         self._began = (_clock.get() or time.perf_counter()) if counts_preparation else math.inf
         self._deadline = math.inf
@@ -85,7 +91,9 @@ class TimeLimit:
         with self._lock:
             self._searches += 1
             self._began = min(self._began, time.perf_counter())
-            self._deadline = self._began + self._seconds + GRACE if self._interrupts_search else math.inf
+            self._deadline = (
+                self._began + self._seconds + GRACE if self._interrupts_search else math.inf
+            )
             self._is_due = True
 
     def leave_search(self) -> None:

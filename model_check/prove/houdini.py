@@ -118,7 +118,9 @@ def suggest(protocol: type[Protocol], candidates: type[Protocol] | None = None, 
         suggested={p.name: texts[p.name] for p in offered if p.name in used},
         open_after=open_after,
         cross_check=searched,
-        caveats=() if open_after or searched.refutation else (*caveats_of(grounds), *extent_of(protocol)),
+        caveats=()
+        if open_after or searched.refutation
+        else (*caveats_of(grounds), *extent_of(protocol)),
     )
 
 

@@ -176,13 +176,20 @@ def grounds_of(protocol: type[Protocol], outcomes: Collection[Discharge], search
 
 def _obstacles(protocol: type[Protocol], searched: CrossCheck) -> Iterator[Caveat]:
     if not searched.states:
-        fix = "small scopes have none; weaken the guards of `init`, or give a `default_scope` that has one"
+        fix = "weaken the guards of `init`, or give the spec a `default_scope` that has one"
         yield Caveat("never_reached", "no initial state was found", (), fix, "not_green")
     changed = redefinitions(protocol)
     if changed is not None and not changed.is_meant:
         spec, these = changed.spec.__name__, "these" if changed.names[1:] else "it"
-        fix = f"rename {these}, or declare a variant: `class {protocol.ir.name}({spec}, variant=True)`"
-        yield Caveat("replaced", f"not a proof of {spec}, whose members it replaces", changed.names, fix, "not_green")
+        variant = f"class {protocol.ir.name}({spec}, variant=True)"
+        fix = f"rename {these}, or declare a variant: `{variant}`"
+        yield Caveat(
+            "replaced",
+            f"not a proof of {spec}, whose members it replaces",
+            changed.names,
+            fix,
+            "not_green",
+        )
 
 
 def extent_of(protocol: type[Protocol], selection: Selection = Selection()) -> Iterator[Caveat]:

@@ -26,14 +26,17 @@ def provable_part(load: Callable[[], type[Protocol]]) -> type[Protocol]:
     part = without_switches(spec.ir, names)
     kept = {p.name for p in part.properties}
     lost = {p.name for p in spec.ir.properties} - kept
-    properties = (replace(p, uses=tuple(n for n in p.uses if n not in lost)) for p in part.properties)
+    properties = (
+        replace(p, uses=tuple(n for n in p.uses if n not in lost)) for p in part.properties
+    )
     attributes = {
         "__module__": spec.__module__,
         "__whole__": spec,
         "ir": replace(part, properties=tuple(properties)),
         "theorems": tuple(name for name in spec.theorems if name not in lost),
         "dropped_switches": (*spec.dropped_switches, *names),
-        "default_scope": spec.default_scope and spec.default_scope.replace(**dict.fromkeys(names, 0)),
+        "default_scope": spec.default_scope
+        and spec.default_scope.replace(**dict.fromkeys(names, 0)),
     }
     return type(spec.__name__, (spec,), attributes | dict.fromkeys(names, False))
 
@@ -55,7 +58,10 @@ def left_off(part: type[Protocol]) -> tuple[Caveat, ...]:
 
 def refuse_left_off(part: type[Protocol], names: Iterable[str]) -> None:
     """Raise SpecError if the user asks for a lemma or an action that the proof has lost."""
-    whole, kept = ({p.name for p in c.ir.properties} | {a.name for a in c.ir.actions} for c in (whole_of(part), part))
+    whole, kept = (
+        {p.name for p in c.ir.properties} | {a.name for a in c.ir.actions}
+        for c in (whole_of(part), part)
+    )
     for name in names:
         if name in whole - kept:
             found = f"`{name}` needs {' or '.join(_turned_off(part))}, which this proof leaves off"
@@ -72,7 +78,9 @@ def _with_configurations(spec: type[Protocol]) -> tuple[str, ...]:
         return ()
     names = [name for name, _ in spec.ir.switches]
     # Proofs about the shipped specs are older than their switches, and have lemmas for none.
-    shipped = {name for cls in spec.__mro__ if cls.__module__.startswith("spec.") for name in vars(cls)}
+    shipped = {
+        name for cls in spec.__mro__ if cls.__module__.startswith("spec.") for name in vars(cls)
+    }
     for count in range(1, len(names) + 1):
         for some in combinations(names, count):
             if not monotonicity(without_switches(spec.ir, some)):

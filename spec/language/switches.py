@@ -84,7 +84,7 @@ def switches_for(protocol: ir.ProtocolIR, rule: str, scope: Scope) -> dict[str, 
 def switches_until(
     protocol: ir.ProtocolIR, scope: Scope, suits: Callable[[ir.ProtocolIR], bool]
 ) -> dict[str, int]:
-    """The fewest switches to change for an IR that suits, with their new values. Empty if none do."""
+    """The fewest switches to change for an IR that suits, with their new values; or none."""
     on = {name for name, _ in protocol.switches if scope.sizes.get(name)}
     names = sorted((name for name, _ in protocol.switches), key=on.__contains__)
     for count in range(len(names) + 1 if names else 0):
@@ -133,7 +133,9 @@ class _Setter:
         if self._is_set(expr):
             return expr is (self.true if value else self.false)
         # What stands before the switch is still evaluated, and must not fail.
-        return self._always(expr, value) and not (ir.may_lack_value(expr) or ir.may_leave_scope(expr))
+        return self._always(expr, value) and not (
+            ir.may_lack_value(expr) or ir.may_leave_scope(expr)
+        )
 
     def _always(self, expr: ir.Expr, value: bool) -> bool:
         match expr:

@@ -67,7 +67,9 @@ def judged(ionian, tmp_path):
         assert status != 2, text
         caveats = json.loads(file.read_text())["caveats"]
         for caveat in caveats:
-            assert all(part in text for part in (caveat["what"], *caveat["names"], caveat["fix"])), text
+            assert all(
+                part in text for part in (caveat["what"], *caveat["names"], caveat["fix"])
+            ), text
         assert (status == 3) >= any(caveat["effect"] == "not_green" for caveat in caveats)
         return status, text, {caveat["what"]: caveat["names"] for caveat in caveats}
 

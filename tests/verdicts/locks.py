@@ -3,9 +3,17 @@
 ABOVE = "# above the spec"
 UNGUARDED = {"require(self.free())": "require(not self.has[n])"}
 STUCK = {"require(self.free())": "require(self.has[n])"}
+
+
+def declaring(*lines, **initial):
+    """The change that adds these lines to the class, and gives variables their initial values."""
+    head, init = "    has: Map[Node, bool]\n", "    def init(self) -> None:\n"
+    starts = "".join(f"        self.{name} = {value}\n" for name, value in initial.items())
+    return {head: head + "".join(f"    {line}\n" for line in lines), init: init + starts}
+
+
 LEASES = {
-    "    has: Map[Node, bool]\n": "    has: Map[Node, bool]\n    leases: Switch\n    old: Map[Node, bool]\n",
-    "    def init(self) -> None:\n": "    def init(self) -> None:\n        self.old = Map({n: False for n in Node})\n",
+    **declaring("leases: Switch", "old: Map[Node, bool]", old="Map({n: False for n in Node})"),
     "    def free(": """    @action
     def expire(self, n: Node) -> None:
         require(self.leases)

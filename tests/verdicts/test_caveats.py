@@ -23,7 +23,9 @@ FUNCTIONS = {
 
 @pytest.mark.parametrize("name", FUNCTIONS)
 def test_a_result_is_true_only_with_status_0(name, lock):
-    results = [FUNCTIONS[name](find_protocol(str(lock(change)))) for change in ({}, UNGUARDED, STUCK)]
+    results = [
+        FUNCTIONS[name](find_protocol(str(lock(change)))) for change in ({}, UNGUARDED, STUCK)
+    ]
     assert [bool(result) for result in results] == [True, False, False]
     assert [result.verdict for result in results[1:]] == ["violated", "inconclusive"]
     assert results[2].caveats[0].statement == "no step was taken"
@@ -32,7 +34,9 @@ def test_a_result_is_true_only_with_status_0(name, lock):
 def test_a_refinement_and_a_stopped_search_are_not_true():
     scope = Scope(acceptor=2, ballot=2, value=2)
     assert refine(Paxos(scope), Voting, engine="interpreter")
-    assert not refine(Paxos(scope, without=("promises from a quorum",)), Voting, engine="interpreter")
+    assert not refine(
+        Paxos(scope, without=("promises from a quorum",)), Voting, engine="interpreter"
+    )
     stopped = check(Consensus, engine="interpreter", max_memory=1)
     assert (bool(stopped), stopped.caveats[0].effect) == (False, "not_green")
 
@@ -53,7 +57,9 @@ def test_a_constraint_that_is_false_at_the_start_is_not_green(command, judged, l
 
 @pytest.mark.parametrize("command", COMMANDS)
 def test_a_spec_that_never_starts_is_not_green(command, judged, lock):
-    status, _, caveats = judged(f"{command} {lock(STUCK, more=method('anywhere', 'return True', 'may_end'))}")
+    status, _, caveats = judged(
+        f"{command} {lock(STUCK, more=method('anywhere', 'return True', 'may_end'))}"
+    )
     assert (status, "no step was taken" in caveats) == (3, True)
 
 
@@ -79,13 +85,21 @@ def test_a_method_that_nothing_calls_is_named(command, judged, lock):
 
 
 def test_a_mixin_is_searched_for_steps_and_properties_but_may_hold_other_python(judged, lock):
-    others = method("describe", "return str(self.has)", returns="str") + method("nobody", "return self.free()")
-    assert judged(f"check {lock(mixins(A=STEAL + others))}")[2]["nothing calls"] == ["steal", "nobody"]
+    others = method("describe", "return str(self.has)", returns="str") + method(
+        "nobody", "return self.free()"
+    )
+    assert judged(f"check {lock(mixins(A=STEAL + others))}")[2]["nothing calls"] == [
+        "steal",
+        "nobody",
+    ]
 
 
 def test_a_caption_counts_as_a_call(judged, lock):
     caption = {"@action\n    def release": '@action("{self.idle()}")\n    def release'}
-    assert "nothing calls" not in judged(f"check {lock(caption, more=method('idle', 'return self.free()'))}")[2]
+    assert (
+        "nothing calls"
+        not in judged(f"check {lock(caption, more=method('idle', 'return self.free()'))}")[2]
+    )
 
 
 VOLATILE = {
@@ -113,7 +127,9 @@ VOLATILE = {
     ],
 )
 def test_a_volatile_variable_that_nothing_clears_is_named(crash, named, judged, lock):
-    status, _, caveats = judged(f"check {lock(VOLATILE, more=step('crash', crash))} --engine interpreter")
+    status, _, caveats = judged(
+        f"check {lock(VOLATILE, more=step('crash', crash))} --engine interpreter"
+    )
     assert (status, caveats.get("no action clears the Volatile")) == (0, named)
 
 
@@ -125,7 +141,10 @@ def test_liveness_that_fails_without_fairness_gets_a_hint(judged, lock):
     status, text, caveats = judged(f"check {lock(more=HELD)}")
     assert (status, UNFAIR in caveats, 'weakly_fair = ("acquire",)' in text) == (1, True, True)
     status, text, caveats = judged(f"check {lock(more=HELD + '    weak_fair = (0,)')}")
-    assert (caveats["not a setting of Ionian"], "write `weakly_fair`" in text) == (["weak_fair"], True)
+    assert (caveats["not a setting of Ionian"], "write `weakly_fair`" in text) == (
+        ["weak_fair"],
+        True,
+    )
 
 
 def test_fairness_is_named_as_an_assumption_and_needs_no_hint(judged, lock):
@@ -143,7 +162,9 @@ def test_properties_that_were_not_asked_for_are_named(command, judged, lock):
     assert (status, caveats["other properties, not checked"]) == (0, ["exclusive"])
 
 
-@pytest.mark.parametrize("spec", ["paxos", "raft", "deployed-raft", "durable-raft", "etcd-raft", "elections"])
+@pytest.mark.parametrize(
+    "spec", ["paxos", "raft", "deployed-raft", "durable-raft", "etcd-raft", "elections"]
+)
 def test_a_shipped_spec_declares_nothing_in_vain(spec):
     assert [caveat for caveat in spec_caveats(find_protocol(spec)()) if not caveat.routine] == []
 
@@ -158,7 +179,11 @@ def test_break_says_that_a_spec_is_violated_as_it_is(judged, lock):
     path = lock(UNGUARDED, NEEDLESS)
     for options in ("", "--rule release-your-own"):
         status, text, _ = judged(f"break {path} {options}")
-        assert (status, "the spec as it is violates exclusive" in text, "necessary" in text) == (1, True, False)
+        assert (status, "the spec as it is violates exclusive" in text, "necessary" in text) == (
+            1,
+            True,
+            False,
+        )
 
 
 def test_break_sees_a_violation_that_is_longer_than_the_one_without_the_rule(judged, lock):
@@ -167,7 +192,8 @@ def test_break_sees_a_violation_that_is_longer_than_the_one_without_the_rule(jud
         "    def init(self) -> None:\n": "    def init(self) -> None:\n        self.used = False\n",
         "self.has[n] = False": "self.has[n] = False; self.used = True",
     }
-    status, text, _ = judged(f"break {lock(NECESSARY, late, more=step('steal', 'require(self.used); self.has[n] = True'))}")
+    steal = step("steal", "require(self.used); self.has[n] = True")
+    status, text, _ = judged(f"break {lock(NECESSARY, late, more=steal)}")
     assert (status, "the spec as it is violates exclusive" in text) == (1, True)
 
 
@@ -184,14 +210,18 @@ def test_break_still_finds_a_rule_necessary(judged, lock):
 # --- --eager and steps that change nothing
 
 
-@pytest.mark.parametrize("options", ["--eager", "--eager --no-cover", "--eager --workers 2 --save {}"])
+@pytest.mark.parametrize(
+    "options", ["--eager", "--eager --no-cover", "--eager --workers 2 --save {}"]
+)
 def test_a_stutter_is_checked_in_every_state(options, ionian, tmp_path):
     status, text = ionian(f"check rare_stutter.py {options.format(tmp_path / 'saved')}")
     assert (status, "VIOLATED moves_on after 22 steps" in text) == (1, True)
 
 
 @pytest.mark.slow
-def test_the_interpreter_checks_it_too_and_a_stutter_that_never_happens_is_no_violation(ionian, changed):
+def test_the_interpreter_checks_it_too_and_a_stutter_that_never_happens_is_no_violation(
+    ionian, changed
+):
     assert ionian("check rare_stutter.py --eager --engine interpreter --counts 12")[0] == 1
     never = changed("rare_stutter.py", {"Set({Echo(True)})": "Set()"})
     assert ionian(f"check {never} --eager")[0] == 0

@@ -21,11 +21,27 @@ def limited(name, limit):
 
 
 REFUSED = {
-    "two actions": (mixins(A=GIVES_UP, B=STEALS), "", "`timeout` of A would hide the @action `timeout` of B"),
+    "two actions": (
+        mixins(A=GIVES_UP, B=STEALS),
+        "",
+        "`timeout` of A would hide the @action `timeout` of B",
+    ),
     "two invariants": (mixins(A=TRUE, B=FALSE), "", "would hide the @invariant `sound` of B"),
-    "a helper and an action": (mixins(A=step("timeout", "pass", ""), B=STEALS), "", "would hide the @action"),
-    "two helpers": (mixins(A=guarded("drop", False), B=guarded("steal", True)), "", "each have their own `allowed`"),
-    "two values": (mixins(A=limited("one", 1), B=limited("other", 2)), "", "each have their own `LIMIT`"),
+    "a helper and an action": (
+        mixins(A=step("timeout", "pass", ""), B=STEALS),
+        "",
+        "would hide the @action",
+    ),
+    "two helpers": (
+        mixins(A=guarded("drop", False), B=guarded("steal", True)),
+        "",
+        "each have their own `allowed`",
+    ),
+    "two values": (
+        mixins(A=limited("one", 1), B=limited("other", 2)),
+        "",
+        "each have their own `LIMIT`",
+    ),
     "two protocols": (
         {},
         f"class A(Lock):{TRUE}\nclass B(Lock):{FALSE}\nclass Both(A, B): pass",
@@ -42,7 +58,11 @@ REFUSED = {
         "would replace the method of the base class",
     ),
     **{
-        f"{mark} and an invariant": ({}, f"class More(Lock):{method('exclusive', 'return True', mark)}", "would hide the @invariant")
+        f"{mark} and an invariant": (
+            {},
+            f"class More(Lock):{method('exclusive', 'return True', mark)}",
+            "would hide the @invariant",
+        )
         for mark in ('lemma("none")', "eventually", "witness", "may_end")
     },
     "a constraint and a witness": (
@@ -71,10 +91,14 @@ def test_a_class_may_replace_what_it_extends_and_the_verdict_says_so(judged, loc
 
 def test_a_clash_that_is_settled_or_harmless_is_accepted(ionian, lock):
     assert ionian(f"check {lock(mixins(A=GIVES_UP, B=STEALS), more=GIVES_UP)}")[0] == 0
-    assert ionian(f"check {lock(mixins(A=guarded('drop', True), B=guarded('steal', True)))}")[0] == 1
+    assert (
+        ionian(f"check {lock(mixins(A=guarded('drop', True), B=guarded('steal', True)))}")[0] == 1
+    )
     both = step("timeout", "super().timeout(n)")
     assert ionian(f"check {lock(mixins(A=both, B=STEALS))}")[0] == 1
-    variant = f"class A:{step('acquire', 'self.has[n] = True')}\nclass More(A, Lock, variant=True): pass"
+    variant = (
+        f"class A:{step('acquire', 'self.has[n] = True')}\nclass More(A, Lock, variant=True): pass"
+    )
     assert ionian(f"check {lock(more=variant)}:More")[0] == 1
 
 
@@ -103,6 +127,10 @@ def test_a_proof_of_another_protocol_is_not_green(case, judged, lock):
 
 
 def test_a_variant_or_a_spec_of_its_own_is_proved(lock):
-    variant = find_protocol(f"{lock(WRONG, more=f'class Proof(Lock, variant=True):{RIGHT}{LEMMA}')}:Proof")
-    assert "not a proof of Lock: this class changes free" in map(str, assert_proved(variant).caveats)
+    variant = find_protocol(
+        f"{lock(WRONG, more=f'class Proof(Lock, variant=True):{RIGHT}{LEMMA}')}:Proof"
+    )
+    assert "not a proof of Lock: this class changes free" in map(
+        str, assert_proved(variant).caveats
+    )
     assert prove(find_protocol(f"{lock(WRONG, more=f'class Fixed(Lock):{RIGHT}')}:Fixed"))

@@ -4,7 +4,16 @@ import pytest
 
 from ionian import assert_holds, assert_proved
 from model_check.behaviour.specs import find_protocol
-from tests.verdicts.locks import ABOVE, COMMANDS, LEASES, ON_BY_DEFAULT, UNGUARDED, method, step
+from tests.verdicts.locks import (
+    ABOVE,
+    COMMANDS,
+    LEASES,
+    ON_BY_DEFAULT,
+    UNGUARDED,
+    declaring,
+    method,
+    step,
+)
 
 YOUNG = method("young", "return all(not self.leases or not self.old[n] for n in Node)", "invariant")
 
@@ -22,37 +31,61 @@ def test_an_option_that_names_a_part_says_how_to_turn_it_on(ionian, lock):
 
 
 def test_fairness_and_liveness_of_the_part_go_with_it(lock):
-    ages = method("ages", "return self.leases and self.has[n], self.old[n]", "leads_to", ", n: Node", "tuple[bool, bool]")
+    ages = method(
+        "ages",
+        "return self.leases and self.has[n], self.old[n]",
+        "leads_to",
+        ", n: Node",
+        "tuple[bool, bool]",
+    )
     assert_holds(find_protocol(str(lock(LEASES, more=ages + '    weakly_fair = ("expire(n)",)'))))
 
 
 READERS = {
-    "a caption": ({"@action\n    def acquire": '@action("old: {self.old[n]}")\n    def acquire'}, "", "old: False"),
-    "a lane": ({}, method("cell", 'return f"<{self.old[n]}>"', "lane", ", n: Node", "str"), "<False>"),
-    "an explanation": ({"a == b for": "a == b or (self.leases and self.old[a]) for"}, "", "a = n1, b = n2"),
+    "a caption": (
+        {"@action\n    def acquire": '@action("old: {self.old[n]}")\n    def acquire'},
+        "",
+        "old: False",
+    ),
+    "a lane": (
+        {},
+        method("cell", 'return f"<{self.old[n]}>"', "lane", ", n: Node", "str"),
+        "<False>",
+    ),
+    "an explanation": (
+        {"a == b for": "a == b or (self.leases and self.old[a]) for"},
+        "",
+        "a = n1, b = n2",
+    ),
 }
 
 
 @pytest.mark.parametrize("reader", READERS)
 def test_a_counterexample_may_read_a_variable_that_is_off(reader, ionian, lock, tmp_path):
     change, more, says = READERS[reader]
-    status, text = ionian(f"check {lock(LEASES, UNGUARDED, change, more=more)} --html {tmp_path / 'run.html'}")
+    status, text = ionian(
+        f"check {lock(LEASES, UNGUARDED, change, more=more)} --html {tmp_path / 'run.html'}"
+    )
     assert (status, says in text) == (1, True), text
 
 
-def test_a_switch_that_is_on_by_default_stays_off_in_the_command_and_the_trace(ionian, lock, tmp_path):
+def test_a_switch_that_is_on_by_default_stays_off_in_the_command_and_the_trace(
+    ionian, lock, tmp_path
+):
     trace = tmp_path / "run.itf.json"
-    status, text = ionian(f"check {lock(LEASES, UNGUARDED, ON_BY_DEFAULT)} --leases 0 --itf {trace}")
+    status, text = ionian(
+        f"check {lock(LEASES, UNGUARDED, ON_BY_DEFAULT)} --leases 0 --itf {trace}"
+    )
     assert (status, "--nodes 2 --leases 0" in text.replace("\\ ", "")) == (1, True)
     status, text = ionian(f"replay {trace}")
     assert (status, "VALID 2 steps" in text) == (0, True), text
 
 
 def test_a_default_reduction_goes_with_the_messages(ionian, lock):
+    eager = 'default_reductions = frozenset({"eager"})'
     messages = {
         ABOVE: "@record\nclass Note:\n    to: Node\n",
-        "    has: Map[Node, bool]\n": '    has: Map[Node, bool]\n    on: Switch\n    notes: Set[Note]\n    default_reductions = frozenset({"eager"})\n',
-        "    def init(self) -> None:\n": "    def init(self) -> None:\n        self.notes = Set()\n",
+        **declaring("on: Switch", "notes: Set[Note]", eager, notes="Set()"),
     }
     path = lock(messages, more=step("notify", "require(self.on); self.notes |= {Note(n)}"))
     assert ionian(f"check {path}")[0] == ionian(f"check {path} --scope-on 1")[0] == 0
@@ -85,8 +118,18 @@ STRICT = {"require(self.free())": "require(not self.leases or self.free())"}
     [
         pytest.param([], f"class Impl(Lock):{refining()}", 0, id="off in both"),
         pytest.param([STRICT], PLAIN + refining(old=NEVER_OLD), 0, id="off in the abstract spec"),
-        pytest.param([STRICT, ON_BY_DEFAULT], PLAIN + refining(old=NEVER_OLD), 1, id="on in the abstract spec"),
-        pytest.param([STRICT], PLAIN + refining(old="self.has"), 1, id="a variable that is off must not change"),
+        pytest.param(
+            [STRICT, ON_BY_DEFAULT],
+            PLAIN + refining(old=NEVER_OLD),
+            1,
+            id="on in the abstract spec",
+        ),
+        pytest.param(
+            [STRICT],
+            PLAIN + refining(old="self.has"),
+            1,
+            id="a variable that is off must not change",
+        ),
     ],
 )
 def test_a_refinement_sets_the_switches_of_both_specs(changes, impl, status, engine, judged, lock):
@@ -97,6 +140,7 @@ def test_a_refinement_sets_the_switches_of_both_specs(changes, impl, status, eng
 
 
 def with_members(guard="self.free()", change="pass"):
+    switches = ("fast: Switch", "members: Switch")
     return {
         ABOVE: """@configuration
 class Members:
@@ -105,8 +149,7 @@ class Members:
 def decides(some: Set[Node], members: Members) -> bool:
     return is_majority(some, members.voters)
 """,
-        "    has: Map[Node, bool]\n": "    has: Map[Node, bool]\n    fast: Switch\n    members: Switch\n    group: Members\n",
-        "    def init(self) -> None:\n": "    def init(self) -> None:\n        self.group = Members(Set(Node))\n",
+        **declaring(*switches, "group: Members", group="Members(Set(Node))"),
         "require(self.free())": f"require({guard})",
         "    def free(": f"""    @action
     def change(self, some: Set[Node], n: Node) -> None:
@@ -124,7 +167,11 @@ def test_a_proof_turns_off_only_the_switches_of_configurations(judged, lock):
     assert judged(f"prove {lock(with_members('self.fast or self.free()'))} --jobs 1")[0] == 1
     path = lock(with_members(), {"Scope(node=2)": "Scope(node=2, members=1, fast=1)"})
     status, text, caveats = judged(f"prove {path} --jobs 1")
-    assert (status, caveats["switched off"], "with and without: fast" in text) == (0, ["members"], True)
+    assert (status, caveats["switched off"], "with and without: fast" in text) == (
+        0,
+        ["members"],
+        True,
+    )
     assert assert_proved(find_protocol(str(path))).caveats[0].names == ("members",)
 
 

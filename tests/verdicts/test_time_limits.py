@@ -15,7 +15,10 @@ from model_check.explore import time_limit
 from model_check.explore.search_caveats import UNAUDITED
 from spec.consensus import Consensus
 
-FOUR_SETS = {"for b in subsets(Node)\n": "for b in subsets(Node) for c in subsets(Node) for d in subsets(Node)\n", "a & b !=": "(a | c) & (b | d) !="}
+FOUR_SETS = {
+    "for b in": "for c in subsets(Node) for d in subsets(Node) for b in",
+    "a & b !=": "(a | c) & (b | d) !=",
+}
 IN_A_GUARD = {"require(True)": "require(self.meet())", "return self.meet()": "return True"}
 BROKEN = Consensus(without=("choose only once",))
 
@@ -57,9 +60,13 @@ def test_a_state_that_is_too_costly_for_cpython_is_not_audited_and_the_verdict_s
     ],
 )
 def test_the_limit_ends_one_costly_state(command, changes, ionian, changed, tmp_path, monkeypatch):
-    monkeypatch.setenv("IONIAN_PROGRAM", "optimized")  # the optimizer must keep the test in the loop
+    monkeypatch.setenv(
+        "IONIAN_PROGRAM", "optimized"
+    )  # the optimizer must keep the test in the loop
     path = changed("majorities_meet.py", FOUR_SETS | changes)
-    status, text = ionian(f"check {path} --nodes 12 --max-time 2 {command.format(tmp_path / 'saved')}")
+    status, text = ionian(
+        f"check {path} --nodes 12 --max-time 2 {command.format(tmp_path / 'saved')}"
+    )
     assert (status, "stopped: time limit of 2 s" in text) == (3, True)
 
 

@@ -43,7 +43,7 @@ MOST_SUCCESSORS = 65_535
 MOST_ACTIONS = 256
 NONE = -1
 STOPPED = -1
-"""In `notes[UNDEFINED]`: the time is up. The loops then end as for an expression without a value."""
+"""In `notes[UNDEFINED]`: the time is up. Loops then end, as if an expression had no value."""
 
 NEVER = np.iinfo(np.int64).max
 

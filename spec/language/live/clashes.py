@@ -66,7 +66,9 @@ def _own_helpers(owner: type, used: set[str]) -> set[str]:
     codes = [member.__code__ for member in members.values() if isinstance(member, FunctionType)]
     # A method that calls super() names itself, but hides nothing.
     called = {name for code in codes for name in names_of(code) if name != code.co_name}
-    return {name for name in called & members.keys() if isinstance(members[name], FunctionType | int)}
+    return {
+        name for name in called & members.keys() if isinstance(members[name], FunctionType | int)
+    }
 
 
 def _alike(one: object, other: object) -> bool:

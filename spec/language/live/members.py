@@ -134,7 +134,7 @@ class Members:
         return bool(getattr(protocol, "is_variant", False))
 
     def _may_hide(self, method: Definition, hidden: Definition) -> bool:
-        """Whether a method's class extends that of another, or is a mixin of a variant that does."""
+        """Whether a method's class extends that of another, or is a mixin of a variant of it."""
         owner, protocol = method.owner or object, self._protocol_of(method.owner)
         if issubclass(owner, hidden.owner or object):
             return True

@@ -14,9 +14,9 @@ from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
-HERE = Path(__file__).parent
 sys.path[:0] = [
-    str(HERE / folder) for folder in (".", "..", "../explore/native", "../prove", "../..")
+    str(Path(__file__).parent / folder)
+    for folder in (".", "..", "../explore/native", "../prove", "../..", "../../..")
 ]
 from rewritings import REWRITINGS, protocols_in
 from spec_families import FAMILIES

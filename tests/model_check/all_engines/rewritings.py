@@ -43,7 +43,7 @@ def in_mixins(tree, chance):
 
 _PARTS = (
     "@invariant\ndef extra_safe(self) -> bool: return not self.extra or not self.used",
-    "@invariant\ndef extra_each(self) -> bool: return all(not self.extra or self.used for q in Node)",
+    "@invariant\ndef extra_all(self) -> bool: return all(not self.extra or False for q in Node)",
     "@action_property\ndef extra_step(self, after: P) -> bool: return not self.extra or after.used",
     "@witness\ndef extra_seen(self) -> bool: return self.extra and self.used",
     "@eventually\ndef extra_done(self) -> bool: return not self.extra or self.used",
@@ -55,7 +55,7 @@ _IN_ACTIONS = ("if self.extra: self.used = True", "require(not self.extra or sel
 
 
 def with_a_switch(tree, chance):
-    """Add a part that is off: a variable, an action, properties, and statements in other actions."""
+    """Add a part that is off: a variable, an action, properties, and lines in other actions."""
     cls, *others = protocols_in(tree)
     for method in _methods(cls):
         marks = list(map(ast.unparse, method.decorator_list))

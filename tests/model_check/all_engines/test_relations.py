@@ -1,4 +1,4 @@
-"""Mixins, a switch that is off, and other names change no verdict. `relations.py` runs more seeds."""
+"""Mixins, a switch that is off, and names change no verdict. `relations.py` runs more seeds."""
 
 import sys
 from pathlib import Path

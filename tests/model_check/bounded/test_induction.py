@@ -195,7 +195,7 @@ def test_a_property_that_rests_on_untested_invariants_does_not_hold(capsys: pyte
     found = induct(SMALL_PAXOS, properties=("validity",))
     assert (found.goals["validity"][0], found.untested, found.verdict) == ("inductive", ("agreement",), "inconclusive")
     assert run(["induct", "paxos", "--acceptors", "2", "--ballots", "2", "--property", "validity"]) == 3
-    says = "INCONCLUSIVE assumed without proof: agreement; inductive only if all properties are: leave out --property"
+    says = "INCONCLUSIVE assumed without proof: agreement; inductive only if all properties are"
     assert says in " ".join(capsys.readouterr().out.split())
     assert induct(Consensus(Scope(value=2)), properties=("agreement",)).verdict == "holds", "it is the only invariant"
 

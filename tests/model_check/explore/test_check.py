@@ -109,7 +109,7 @@ class Rising(Protocol):
     @action
     def rest(self) -> None:
         """A search without any step would be inconclusive."""
-        require(True)
+        self.level = self.level
 
     @action
     def rise(self) -> None:
