@@ -33,7 +33,7 @@ Also in this folder:
 - `run.py`, `run_values.py`, `lookups.py`: a behaviour whose steps are given.
 - `verdict.py`, `gate.py`: verdicts, exit statuses and JSON; what every green verdict must show.
 - `caveats.py`, `spec_caveats.py`: what a verdict does not cover; the part that lies in the spec.
-- `no_effect.py`, `redefined.py`, `switches.py`: what a spec declares in vain, replaces or turns off.
+- `no_effect.py`, `redefined.py`, `switches.py`: what has no effect, is replaced, or is off.
 - `deadlock.py`, `edge.py`: explains a deadlock, and tells it from the edge of the scope.
 - `senders.py`: which step sent a message in a channel.
 - `fairness.py`, `endless.py`: fairness conditions, and loops that violate liveness.

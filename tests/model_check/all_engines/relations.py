@@ -14,10 +14,10 @@ from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
-sys.path[:0] = [
+sys.path.extend(
     str(Path(__file__).parent / folder)
     for folder in (".", "..", "../explore/native", "../prove", "../..", "../../..")
-]
+)
 from rewritings import REWRITINGS, protocols_in
 from spec_families import FAMILIES
 from spec_files import load
