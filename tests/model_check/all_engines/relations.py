@@ -145,7 +145,8 @@ def _answer(command, spec, depth, names) -> tuple:
         raise
     except IonianError as error:
         return ("error", type(error).__name__)
-    former = {new: old for old, new in names.items()}
+    # A class and a method may have got the same name.
+    former = {new: old for old, new in names.items() if not old[0].isupper()}
     caveats = [
         (caveat.kind, caveat.effect, [former.get(name, name) for name in caveat.names])
         for caveat in result.caveats
