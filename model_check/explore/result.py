@@ -79,6 +79,8 @@ class Result(EngineResult, Outcome):
 
     def so_far(self) -> str:
         """What a search that was stopped has shown."""
+        if self.stopped_in_audit:
+            return "the search found no violation, but its audit by CPython has not ended"
         return "no violation so far" if self.distinct_states else "nothing was checked yet"
 
     @property

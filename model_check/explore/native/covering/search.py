@@ -17,6 +17,7 @@ from model_check.explore.contract import (
     Outcome,
     Progress,
     Violation,
+    auditing,
     end_after,
     ending_in_order,
 )
@@ -81,7 +82,7 @@ class CoveringSearch(Engine):
                 self._rounds()
             self._report()
             if self.options.audit and out.found_nothing:
-                with ending_in_order(out):
+                with auditing(out):
                     self.audit()
         return out
 
