@@ -24,8 +24,8 @@ SET_ORDER = (
 _GROWTH = (1, 4, 32)
 """The numbers of further elements that are tried, until a step stays within the scope."""
 _MOST_GROWTH = 128
-_MISFIT = (KeyError, ScopeError, Undefined, AttributeError, TypeError, ValueError)
-"""A state need not fit a larger scope: a map lacks the new keys, for example."""
+_MISFIT = (LookupError, ScopeError, Undefined, AttributeError, TypeError, ValueError)
+"""A state need not fit a larger scope: a map or a fixed table lacks the new keys, for example."""
 
 
 def guard_follows_sum(action: ir.Action) -> bool:

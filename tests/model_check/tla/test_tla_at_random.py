@@ -14,9 +14,11 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "explore" / "native"))
 sys.path.insert(0, str(Path(__file__).parents[1] / "bounded"))
+sys.path.insert(0, str(Path(__file__).parents[1] / "all_engines"))
 from agreement import UNDEFINED, steps
 from random_counting import Counting
 from random_history import pairs
+from random_idioms import Idioms
 from random_liveness import Endless, make_fair
 from random_protocols import Generator, at_scope
 from random_types import BOOL, COLOUR, NODE, TERM, written
@@ -93,6 +95,12 @@ def test_tlc_agrees(loose: bool, tmp_path: Path) -> None:
 @pytest.mark.long
 def test_tlc_agrees_on_numbers_queues_and_channels(tmp_path: Path) -> None:
     for protocol, expected in islice(protocols(False, tmp_path, Counting), 40):
+        agree(protocol, expected)
+
+
+@pytest.mark.long
+def test_tlc_agrees_on_tables_and_enabled(tmp_path: Path) -> None:
+    for protocol, expected in islice(protocols(False, tmp_path, Idioms), 15):
         agree(protocol, expected)
 
 

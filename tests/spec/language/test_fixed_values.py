@@ -12,6 +12,7 @@ import sys
 import pytest
 
 from ionian import Map, Scope, ScopeError, SpecError, check, prove
+from model_check.behaviour.redefined import redefinitions
 from model_check.bounded.bmc import bmc
 from model_check.explore.spec_digest import spec_digest
 from model_check.tla import export
@@ -50,6 +51,30 @@ class Flood(Protocol):
     @invariant
     def in_order(self) -> bool:
         return all(self.known[b] is None or self.known[a] is not None for a, b in EDGES)
+"""
+
+CLIMB = """
+from ionian import *
+
+class Floor(Ordered): ...
+
+IS_OPEN = [True, True]
+
+class Climb(Protocol):
+    default_scope = Scope(floor=2)
+    floor: Floor
+
+    def init(self) -> None:
+        self.floor = Floor(0)
+
+    @action
+    def up(self) -> None:
+        require(IS_OPEN[self.floor + 1])
+        self.floor += 1
+
+    @invariant
+    def on_an_open_floor(self) -> bool:
+        return IS_OPEN[self.floor]
 """
 
 
@@ -114,6 +139,17 @@ def test_the_digest_is_the_same_in_every_process(load_spec):
         command, names = [sys.executable, "-c", program, spec.__file__], os.environ | {"PYTHONHASHSEED": seed}
         done = subprocess.run(command, env=names, capture_output=True, text=True, check=True)
         assert done.stdout.strip() == spec_digest(spec.Flood.ir)
+
+
+def test_a_list_need_not_reach_beyond_the_scope(load_spec):
+    """Where a sum comes before a guard, CPython tries the step in a larger scope."""
+    assert verdict(load_spec(CLIMB).Climb) == "holds"
+
+
+def test_a_proof_that_replaces_a_table_is_about_another_spec(load_spec):
+    proof = "class Proof(Flood):\n    KIND = [Kind.NEAR] * 4\n"
+    proof += '    @lemma("any")\n    def true(self) -> bool:\n        return True\n'
+    assert redefinitions(load_spec(FLOOD + proof).Proof).names == ("KIND",)
 
 
 def test_a_table_on_one_object_is_refused(load_spec):
