@@ -11,7 +11,6 @@ import pytest
 from ionian import Scope, check
 from model_check.behaviour.fairness import Fairness
 from model_check.behaviour.specs import find_protocol
-from model_check.explore.gaps import gaps
 from model_check.explore.rule_removal import Experiment, run_experiment
 from spec.language import Protocol, ir
 from tests.model_check.tlc import JAR, judge
@@ -56,7 +55,8 @@ def test_each_is_short_and_complete(path):
 def test_it_holds_and_needs_its_fairness(name):
     protocol = example(name)()
     result = check(protocol, engine=engine(name))
-    assert (result.verdict, result.distinct_states, gaps(result)) == ("holds", STATES[name], [])
+    findings = [caveat for caveat in result.caveats if not caveat.routine]
+    assert (result.verdict, result.distinct_states, findings) == ("holds", STATES[name], [])
     fair = tuple(Fairness(protocol).declared)
     assert check(protocol, engine=engine(name), unfair=fair).verdict == "violated"
 
