@@ -32,8 +32,8 @@ Also in this folder:
 - `live/`: finds the text of what Python would run, and compares the IR with the live class.
 - `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
 - `operators.py`, `arithmetic.py`, `expressions.py`: parse symbols such as `in`, symbols such as `+`, and calls such as `max`.
-- `fixed.py`, `tables.py`, `maps.py`, `enabling.py`: parse fixed values, maps and `enabled`. These
-  become comparisons and helpers, so no engine has a case for them.
+- `fixed.py`, `fixed_constants.py`, `tables.py`, `maps.py`, `enabling.py`: parse fixed values, maps
+  and `enabled`. These become comparisons and helpers, so no engine has a case for them.
 - `types.py`, `annotations.py`: types, and how they are written.
 - `environment.py`, `checks.py`: visible names, and checks beyond types.
 - `channels.py`, `captions.py`: faults of channels, and captions of actions.

@@ -10,7 +10,7 @@ from spec.language import ir, values
 from spec.language.annotations import type_of_class
 from spec.language.choices import enabled
 from spec.language.errors import nearest_or
-from spec.language.fixed import NAMED_ELEMENTS
+from spec.language.fixed_constants import NAMED_ELEMENTS
 from spec.language.maps import Maps
 from spec.language.operators import in_sum
 from spec.language.source import count

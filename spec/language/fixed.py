@@ -3,74 +3,58 @@
 Python has computed such a value in the file or the class. The parser reads the object, and writes
 its content into the IR (`tables.py`). So no engine knows of fixed values, and a digest of the IR
 changes with them.
-
-A fixed value cannot hold an element of an unordered sort. Symmetry and the prover rely on this.
 """
 
 from __future__ import annotations
 
 import ast
-import enum
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, NoReturn
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
 
 from spec.language import ir
-from spec.language.annotations import type_of_class
-from spec.language.live.snapshots import contents, is_fixed, is_record
-from spec.language.tables import Row, has_row, missing_key, value_of_row
+from spec.language.fixed_constants import (
+    EMPTY,
+    NAMED_ELEMENTS,
+    Constants,
+    Fixed,
+    merged_type,
+    order,
+)
+from spec.language.live.snapshots import is_fixed
+from spec.language.tables import Row, has_row, value_of_row
 from spec.language.types import (
     BOOL,
     INT,
     EnumType,
-    KeyType,
-    MapType,
     NoneType,
     OptionType,
-    RecordType,
     SetType,
     SortType,
     Type,
     is_ordered,
 )
-from spec.language.values import Map, Ordered, Sort, sort_key
+from spec.language.values import Map, Ordered, sort_key
 
 if TYPE_CHECKING:
     from spec.language.operators import Operators
 
 _COLLECTIONS = (set, frozenset, tuple, list, dict)
-_EMPTY = SetType(NoneType())
-NAMED_ELEMENTS = "to name them, declare `class {0}(Ordered)` or an enumeration"
 
 
-@dataclass(frozen=True)
-class Fixed:
-    """A fixed value, or the entry of a fixed table that some keys select."""
-
-    name: str
-    node: ast.expr
-    keys: tuple[ir.Expr, ...]
-    rows: tuple[tuple[tuple[Any, ...], Any], ...]
-    """Each choice of the keys, with the value for it."""
-    default: ast.expr | None = None
-    """After `.get`: the value for all other keys."""
-
-    def has(self, *classes: type) -> bool:
-        """Whether the value may be of one of these classes."""
-        return any(isinstance(value, classes) for _, value in self.rows)
-
-
-class FixedValues:
+class FixedValues(Constants):
     """Finds the fixed values in the expressions of one definition, and turns them into IR."""
 
-    def __init__(self, parser: Operators) -> None:
-        self.parser, self.source, self.definitions = parser, parser.source, parser.definitions
+    def __init__(self, parser: Operators, named: Callable[[ast.expr], Any]) -> None:
+        super().__init__(parser)
+        self.named = named
+        """Gives the object that a name of the file or the class stands for."""
 
     def find(self, node: ast.expr) -> Fixed | None:
         """The fixed value that an expression names. None for any other expression."""
         match node:
             case ast.Name(id=name) | ast.Attribute(attr=name):
-                value = self.parser._global(node)
+                value = self.named(node)
                 if is_fixed(value):
                     self.definitions.note_fixed(value)
                     return Fixed(name, node, (), (((), value),))
@@ -129,9 +113,6 @@ class FixedValues:
             if not isinstance(value, classes):
                 self._refuse(fixed, f"holds a `{type(value).__name__}`", f"{what} is needed here")
 
-    def _refuse(self, fixed: Fixed, found: str, instead: str) -> NoReturn:
-        self.source.error(fixed.node, f"`{fixed.name}` {found}", instead)
-
     # --- uses
 
     def value(self, fixed: Fixed, expected: Type | None) -> ir.Expr:
@@ -188,7 +169,7 @@ class FixedValues:
             for member in members
         ]
         tests = [(row, self._tests(fixed, names, row)) for row in rows]
-        body = has_row([found for _, found in sorted(tests, key=lambda pair: _order(pair[0]))])
+        body = has_row([found for _, found in sorted(tests, key=lambda pair: order(pair[0]))])
         return self._call(fixed, f"in_{fixed.name}", names, body, (*given, *fixed.keys))
 
     def domain(self, fixed: Fixed) -> tuple[ir.Domain, Type]:
@@ -197,7 +178,7 @@ class FixedValues:
         if any(isinstance(member, tuple) for _, members in fixed.rows for member in members):
             self._refuse(fixed, "holds tuples", f"name their parts: for a, b in {fixed.name}")
         members = self.as_set(fixed)
-        if not isinstance(members.type, SetType) or members.type == _EMPTY:
+        if not isinstance(members.type, SetType) or members.type == EMPTY:
             self._refuse(fixed, "is empty, so its members have no type", _over_sort(fixed, "x"))
         return ir.SetDomain(members), members.type.of
 
@@ -212,7 +193,9 @@ class FixedValues:
         for part, column in zip(target.elts, zip(*rows, strict=True), strict=True):
             type_ = self._common_type(fixed, column)
             if not isinstance(part, ast.Name):
-                self.source.error(part, "`for` takes plain names", f"write for a, b in {fixed.name}")
+                self.source.error(
+                    part, "`for` takes plain names", f"write for a, b in {fixed.name}"
+                )
             if not _is_listed(type_):
                 self._refuse(fixed, f"holds values of type {type_} for `{part.id}`", instead)
             name = self.parser.env.bind(part.id, type_)
@@ -235,7 +218,7 @@ class FixedValues:
         names = _parameters(fixed.keys, "key")
         if not fixed.keys:
             return self._constant(fixed, values[0], type_)
-        if type_ in (NoneType(), _EMPTY):
+        if type_ in (NoneType(), EMPTY):
             self._refuse(fixed, "has no entry that shows a type", "write the value itself")
         rows = [
             (keys, Row(self._tests(fixed, names, keys), self._constant(fixed, value, type_)))
@@ -244,8 +227,10 @@ class FixedValues:
         if fixed.default is not None:
             arguments.append(self.parser.kept(fixed.default, type_))
             names.append(fallback := ir.Name(type=type_, name="default"))
-        ordered = [row for _, row in sorted(rows, key=lambda pair: _order(pair[0]))]
-        return self._call(fixed, f"{fixed.name}_at", names, value_of_row(ordered, fallback), arguments)
+        ordered = [row for _, row in sorted(rows, key=lambda pair: order(pair[0]))]
+        return self._call(
+            fixed, f"{fixed.name}_at", names, value_of_row(ordered, fallback), arguments
+        )
 
     def _result_type(self, fixed: Fixed, values: list[Any], expected: Type | None) -> Type:
         """The type of the entries and the default. None and an empty set take theirs from the place."""
@@ -254,8 +239,8 @@ class FixedValues:
             default = self.parser.parse(fixed.default).type
             if found == INT and default == NoneType():
                 self._refuse(fixed, "holds plain numbers", "give `.get` a number as its default")
-            found = (_merged(found, default) or found) if values else default
-        return expected if expected and _merged(found, expected) == expected else found
+            found = (merged_type(found, default) or found) if values else default
+        return expected if expected and merged_type(found, expected) == expected else found
 
     def _call(
         self,
@@ -289,13 +274,6 @@ class FixedValues:
         table = ir.Table(f"`{fixed.name}`", types, rows, self.source.place(fixed.node))
         self._note(table, f"add one, or {instead}")
 
-    def _note(self, table: ir.Table, instead: str = "add one") -> None:
-        """Refuse a table that lacks a key. If a sort is among the keys, each scope decides."""
-        if any(isinstance(key, SortType) for key in table.keys):
-            self.definitions.tables.append(table)
-        elif key := missing_key(table, {}):
-            raise table.place.error(f"{table.name} has no entry for {key}; {instead}")
-
     def _tests(
         self, fixed: Fixed, names: Sequence[ir.Name], values: Sequence[Any]
     ) -> tuple[ir.Expr, ...]:
@@ -321,130 +299,6 @@ class FixedValues:
         is_number = type_ == INT and isinstance(value, Ordered)
         return self._constant(fixed, int(value) if is_number else value, type_)
 
-    # --- types and constants
-
-    def _common_type(self, fixed: Fixed, values: Iterable[Any]) -> Type:
-        """The type of some values. NoneType if there are none, or if all are None."""
-        types = sorted({self._type_of(fixed, value) for value in values}, key=str)
-        found = types[0] if types else NoneType()
-        for type_ in types:
-            merged = _merged(found, type_)
-            if merged is None:
-                self._refuse(fixed, f"holds values of the types {found} and {type_}", "use one type")
-            found = merged
-        return found
-
-    def _type_of(self, fixed: Fixed, value: Any) -> Type:
-        if value is None:
-            return NoneType()
-        if type(value) is int:
-            return INT
-        if isinstance(value, Sort):
-            sort = type(value).__name__
-            found = f"holds an element of {sort}, whose elements are interchangeable"
-            self._refuse(fixed, found, NAMED_ELEMENTS.format(sort))
-        if isinstance(value, bool | Ordered | enum.Enum) or is_record(value):
-            return type_of_class(self.source, fixed.node, type(value))
-        if type(value) in (set, frozenset):
-            return self._set_type(fixed, value)
-        if type(value) is Map:
-            return self._map_type(fixed, value.items())
-        instead = "use elements of ordered sorts, enumerations, records, numbers and sets of these"
-        self._refuse(fixed, f"holds a `{type(value).__name__}`", instead)
-
-    def _set_type(self, fixed: Fixed, members: Any) -> Type:
-        of = self._common_type(fixed, members)
-        if None in members:
-            self._refuse(fixed, "holds a set with None", "remove None")
-        if of == INT:
-            instead = f"write them as elements, such as Node(1), or only test them: x in {fixed.name}"
-            self._refuse(fixed, "holds a set of plain numbers", instead)
-        return SetType(of)
-
-    def _map_type(self, fixed: Fixed, entries: Iterable[tuple[Any, Any]]) -> Type:
-        rows = {key if isinstance(key, tuple) else (key,): value for key, value in entries}
-        is_even = len(set(map(len, rows))) == 1
-        keys = [self._common_type(fixed, c) for c in zip(*rows, strict=True)] if is_even else []
-        if not keys or not all(isinstance(key, KeyType) for key in keys):
-            self._refuse(fixed, "has keys that no map can have", "write them as elements: Node(0)")
-        return MapType(tuple(keys), self._common_type(fixed, rows.values()))  # type: ignore[arg-type]  # checked above
-
-    def _constant(self, fixed: Fixed, value: Any, type_: Type) -> ir.Expr:
-        """The IR of a value that must have a type."""
-        place, own = self.source.place(fixed.node), self._type_of(fixed, value)
-        if _merged(own, type_) != type_:
-            self._refuse(fixed, f"holds `{value!r}` of type {own}", f"{type_} is needed here")
-        match type_:
-            case OptionType(of=of) if value is not None:
-                return ir.Some(type=type_, value=self._constant(fixed, value, of), place=place)
-            case SortType():
-                if value < 0:
-                    self._refuse(fixed, f"holds {type_}({value})", "the first element is 0")
-                return self.definitions.element(type_, int(value), place)
-            case EnumType():
-                return ir.Const(type=type_, value=sort_key(value), place=place)
-            case RecordType(fields=fields):
-                parts = (self._part(fixed, getattr(value, name), of) for name, of in fields)
-                return ir.RecordExpr(type=type_, fields=tuple(parts), place=place)
-            case SetType(of=of):
-                members = [(member, self._part(fixed, member, of)) for member in value]
-                members.sort(key=lambda pair: _order(pair[0]))
-                return ir.SetExpr(type=type_, elements=tuple(m for _, m in members), place=place)
-            case MapType():
-                return self._map(fixed, value, type_)
-        return number(value) if type_ == INT else ir.Const(type=type_, value=value, place=place)
-
-    def _part(self, fixed: Fixed, value: Any, type_: Type) -> ir.Expr:
-        self._check_unchanging(fixed, value)
-        return self._constant(fixed, value, type_)
-
-    def _check_unchanging(self, fixed: Fixed, value: Any) -> None:
-        """A part of a value may become part of a state, where nothing can change."""
-        if isinstance(value, set | list | dict):
-            found = f"holds a plain Python {type(value).__name__}, which can change later"
-            self._refuse(fixed, found, "write Set({...}) for each set in it")
-        for part in contents(value):
-            self._check_unchanging(fixed, part)
-
-    def _map(self, fixed: Fixed, value: Map[Any, Any], type_: MapType) -> ir.Expr:
-        entries = []
-        for key, entry in value.items():
-            parts = zip(key if isinstance(key, tuple) else (key,), type_.keys, strict=True)
-            keys = tuple(self._constant(fixed, part, of) for part, of in parts)
-            entries.append((keys, self._part(fixed, entry, type_.value)))
-        return self.listed_map(f"`{fixed.name}`", fixed.node, type_, entries)
-
-    def listed_map(
-        self,
-        name: str,
-        node: ast.expr,
-        type_: MapType,
-        entries: Sequence[tuple[tuple[ir.Expr, ...], ir.Expr]],
-    ) -> ir.Expr:
-        """A map from its entries, whose keys are constants in ascending order."""
-        place = self.source.place(node)
-        self._note(ir.Table(name, type_.keys, frozenset(numbers(k) for k, _ in entries), place))
-        binders = self.parser.key_binders(type_)
-        names = [ir.Name(type=binder.type, name=binder.name) for binder in binders]
-        rows = []
-        for keys, value in entries:
-            pairs = zip(names, keys, strict=True)
-            tests = (ir.Compare(type=BOOL, operator="==", left=a, right=b) for a, b in pairs)
-            rows.append(Row(tuple(tests), value))
-        return ir.MapComprehension(type=type_, binders=binders, value=value_of_row(rows), place=place)
-
-
-def number(value: int) -> ir.Expr:
-    """A plain number. No constant of the IR is negative."""
-    if value >= 0:
-        return ir.Const(type=INT, value=value)
-    return ir.Arithmetic(type=INT, operator="-", left=number(0), right=number(-value))
-
-
-def numbers(keys: tuple[ir.Expr, ...]) -> tuple[int, ...]:
-    """The numbers of constant keys."""
-    return tuple(int(key.value or 0) for key in keys if isinstance(key, ir.Const))
-
 
 def _entries(table: Any) -> Iterable[tuple[Any, Any]]:
     return table.items() if isinstance(table, dict | Map) else enumerate(table)
@@ -467,31 +321,3 @@ def _over_sort(fixed: Fixed, *names: str) -> str:
     loops = " ".join(f"for {name} in Node" for name in names)
     tested = names[0] if len(names) == 1 else f"({', '.join(names)})"
     return f"go through the sort: {loops} if {tested} in {ast.unparse(fixed.node)}"
-
-
-def _order(value: Any) -> tuple[Any, ...]:
-    """An order that does not depend on hashes, so that the IR is the same in every process."""
-    if isinstance(value, set | frozenset):
-        return tuple(sorted(map(_order, value)))
-    if isinstance(value, tuple | Map) or is_record(value):
-        return tuple(map(_order, contents(value)))
-    return () if value is None else (sort_key(value),)
-
-
-def _merged(one: Type, other: Type) -> Type | None:
-    """The type that has the values of both. None if there is no such type."""
-    if one == other:
-        return one
-    if isinstance(one, NoneType | OptionType) or isinstance(other, NoneType | OptionType):
-        both = [t.of if isinstance(t, OptionType) else t for t in (one, other) if t != NoneType()]
-        inner = _merged(both[0], both[-1])
-        return None if inner is None or inner == INT else OptionType(inner)
-    if isinstance(one, SetType) and isinstance(other, SetType):
-        if _EMPTY in (one, other):
-            return other if one == _EMPTY else one
-        inner = _merged(one.of, other.of)
-        return None if inner is None else SetType(inner)
-    if isinstance(one, MapType) and isinstance(other, MapType) and one.keys == other.keys:
-        inner = _merged(one.value, other.value)
-        return None if inner is None else MapType(one.keys, inner)
-    return None

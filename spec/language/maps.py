@@ -6,7 +6,7 @@ import ast
 
 from spec.language import ir
 from spec.language.arithmetic import Arithmetic
-from spec.language.fixed import numbers
+from spec.language.fixed_constants import numbers
 from spec.language.operators import map_form
 from spec.language.types import KeyType, MapType, SortType, Type
 
