@@ -60,7 +60,7 @@ class Frame:
     def unfold(self, expr: ir.Expr) -> tuple[ir.Expr, Frame]:
         """The expression that a call or a local name stands for, with its frame.
 
-        `len(s) == 0` stands for the same test without a number. Any other expression stands for itself.
+        `len(s) == 0` stands for the same test without a number. All else stands for itself.
         """
         match expr:
             case ir.Compare() if test := ir.emptiness(expr):
@@ -78,10 +78,15 @@ class Frame:
 def _has_member(of: ir.Expr) -> ir.Expr:
     """The condition that a set, a sequence or a window is not empty."""
     if isinstance(of.type, SeqType | WindowType):
-        after, last = (ir.Bound(type=of.type.index, sequence=of, which=end) for end in ("after", "last"))
+        after, last = (
+            ir.Bound(type=of.type.index, sequence=of, which=end) for end in ("after", "last")
+        )
         return ir.Compare(type=BOOL, operator="!=", left=after, right=last)
     assert isinstance(of.type, SetType)
-    member, true = ir.Binder("member!", of.type.of, ir.SetDomain(of)), ir.Const(type=BOOL, value=True)
+    member, true = (
+        ir.Binder("member!", of.type.of, ir.SetDomain(of)),
+        ir.Const(type=BOOL, value=True),
+    )
     return ir.Quantifier(type=BOOL, operator="any", binders=(member,), body=true)
 
 

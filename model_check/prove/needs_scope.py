@@ -61,7 +61,9 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
         if any(map(_is_over_subsets, ir.walk_all((target.init, *target.actions)))):
             _refuse("the refinement of a protocol that chooses among all subsets", mapping.place)
         if any(isinstance(binder.domain, ir.TypeDomain) for binder in target.init.parameters):
-            _refuse("the refinement of a protocol whose `init` takes a map or a record", mapping.place)
+            _refuse(
+                "the refinement of a protocol whose `init` takes a map or a record", mapping.place
+            )
         _refuse_tables(target)
     for node in nodes:
         if isinstance(node, ir.Expr) and any(map(_is_over_subsets, ir.children(node))):

@@ -87,7 +87,7 @@ class Steps:
             yield from new.assume(within(True, new.ground))
 
     def _any_value(self, binder: ir.Binder) -> Value | Lookup:
-        """A parameter of `init` with any value of its type: functions about which nothing is known."""
+        """A parameter of `init` with any value of its type: new functions, without facts."""
         signature, name, type_ = self.formulas.signature, f"init!{binder.name}", binder.type
         if not isinstance(type_, MapType):
             return signature.value(name, type_, (), ())

@@ -28,7 +28,8 @@ Values are immutable. Records keep their hash, because a message is looked up fa
 
 Also in this folder:
 
-- `values.py`, `protocol.py`, `choices.py`, `context.py`, `set_order.py`: what a spec means under CPython.
+- `values.py`, `protocol.py`, `context.py`, `set_order.py`: what a spec means under CPython.
+- `choices.py`: the arguments that CPython tries, also for `enabled`.
 - `live/`: finds the text of what Python would run, and compares the IR with the live class.
 - `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
 - `operators.py`, `arithmetic.py`, `expressions.py`: parse symbols such as `in`, symbols such as `+`, and calls such as `max`.

@@ -12,7 +12,17 @@ from spec.language import ir
 from spec.language.annotations import type_of_class
 from spec.language.operators import REFERENCE, Operators, in_sum
 from spec.language.source import count
-from spec.language.types import BOOL, INT, EnumType, SeqType, SetType, SortType, Type, WindowType, is_ordered
+from spec.language.types import (
+    BOOL,
+    INT,
+    EnumType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+    is_ordered,
+)
 
 SET_OPERATORS = {ast.BitOr: "|", ast.BitAnd: "&", ast.Sub: "-"}
 _ARITHMETIC = {ast.Add: "+", ast.Sub: "-", ast.Mult: "*", ast.FloorDiv: "//", ast.Mod: "%"}

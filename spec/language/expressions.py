@@ -32,6 +32,8 @@ from spec.language.types import (
 )
 
 _FIRST = "write first(i for i in log.indices() if condition)"
+_OF_PYTHON = ("all", "any", "min", "max", "len", "sum")
+_CALLABLE = (*_OF_PYTHON, "first", "is_quorum", "is_majority", "in_force", "enabled")
 
 
 class ExpressionParser(Maps):
@@ -84,8 +86,8 @@ class ExpressionParser(Maps):
             "next": "to choose an element, make it a parameter of the action: `x: Node`, with require(x in self.s)",
             "sorted": "a set has no order; use first(...), all(...) or any(...)",
         }
-        called, known = ast.unparse(node.func), ("all", "any", "min", "max", "len", "sum", "first", "is_quorum", "is_majority", "in_force", "enabled")
-        instead = nearest_or(called, known, f"call a method of the protocol, or {', '.join(known)}")
+        called, known = ast.unparse(node.func), ", ".join(_CALLABLE)
+        instead = nearest_or(called, _CALLABLE, f"call a method of the protocol, or {known}")
         self.source.error(node, f"a spec cannot call `{called}`", fixes.get(called, instead))
 
     def _is_quorum(self, node: ast.Call) -> ir.Expr:
@@ -127,8 +129,8 @@ class ExpressionParser(Maps):
         for loop in generator.generators:
             if (fixed := self.fixed.find(loop.iter)) and fixed.has(kind):
                 found = f"the result depends on the order of `{fixed.name}`, because {reason}"
-                instead = f"go through the sort, with `if {ast.unparse(loop.target)} in {ast.unparse(loop.iter)}`"
-                self.source.error(loop.iter, found, instead)
+                test = f"{ast.unparse(loop.target)} in {ast.unparse(loop.iter)}"
+                self.source.error(loop.iter, found, f"go through the sort, with `if {test}`")
 
     def _enabled(self, node: ast.Call) -> ir.Expr:
         match node:
@@ -138,9 +140,13 @@ class ExpressionParser(Maps):
                 action = self.definitions.asked_action(self.source, method)
             case _:
                 instead = "write enabled(self.vote) or enabled(self.vote, n)"
-                self.source.error(node, "`enabled` takes an action, and then its arguments", instead)
+                self.source.error(
+                    node, "`enabled` takes an action, and then its arguments", instead
+                )
         if action is None:
-            return self.after_evaluating([*map(self.parse, given)], ir.Const(type=BOOL, value=False))
+            return self.after_evaluating(
+                [*map(self.parse, given)], ir.Const(type=BOOL, value=False)
+            )
         if len(given) > len(action.parameters):
             found = f"`{action.name}` has {count(len(action.parameters), 'parameter')}"
             self.source.error(node, f"{found}, got {count(len(given), 'argument')}", "remove some")
@@ -251,7 +257,9 @@ class ExpressionParser(Maps):
         if func.attr in ("send", "receive") and isinstance(owner, ast.Subscript) and are_channels(self.parse(owner.value).type):
             owner = owner.value
         if (fixed := self.fixed.find(owner)) and fixed.has(dict, values.Map):
-            instead = f"write {fixed.name}[key]; a dictionary also has `in`, `for` and .get(key, default)"
+            instead = (
+                f"write {fixed.name}[key]; a dictionary also has `in`, `for` and .get(key, default)"
+            )
             self.source.error(node, f"a spec cannot call `.{func.attr}(...)` of a table", instead)
         sequence = self.value(owner)
         if isinstance(sequence.type, SeqType):

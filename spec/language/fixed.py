@@ -233,7 +233,7 @@ class FixedValues(Constants):
         )
 
     def _result_type(self, fixed: Fixed, values: list[Any], expected: Type | None) -> Type:
-        """The type of the entries and the default. None and an empty set take theirs from the place."""
+        """The type of the entries and the default. The place decides for None and `Set()`."""
         found = self._common_type(fixed, values)
         if fixed.default is not None:
             default = self.parser.parse(fixed.default).type

@@ -118,7 +118,8 @@ class Constants:
         keys = [self._common_type(fixed, c) for c in zip(*rows, strict=True)] if is_even else []
         if not keys or not all(isinstance(key, KeyType) for key in keys):
             self._refuse(fixed, "has keys that no map can have", "write them as elements: Node(0)")
-        return MapType(tuple(keys), self._common_type(fixed, rows.values()))  # type: ignore[arg-type]  # checked above
+        checked = tuple(key for key in keys if isinstance(key, KeyType))
+        return MapType(checked, self._common_type(fixed, rows.values()))
 
     def _constant(self, fixed: Fixed, value: Any, type_: Type) -> ir.Expr:
         """The IR of a value that must have a type."""

@@ -73,7 +73,11 @@ class Maps(Arithmetic):
     def _literal_keys(self, node: ast.expr, wanted: MapType | None) -> tuple[ir.Expr, ...]:
         parts = node.elts if isinstance(node, ast.Tuple) else [node]
         keys = self.keys(node, wanted, node) if wanted else tuple(map(self.parse, parts))
-        if not keys or not all(isinstance(k, ir.Const) and isinstance(k.type, KeyType) for k in keys):
+        if not keys or not all(
+            isinstance(k, ir.Const) and isinstance(k.type, KeyType) for k in keys
+        ):
             instead = f"write an element such as Node(0) or Role.IDLE, or {map_form(wanted)}"
-            self.source.error(node, f"the key `{ast.unparse(node)}` is not a fixed element", instead)
+            self.source.error(
+                node, f"the key `{ast.unparse(node)}` is not a fixed element", instead
+            )
         return keys

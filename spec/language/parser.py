@@ -28,7 +28,18 @@ from spec.language.live.snapshots import Snapshot, is_fixed
 from spec.language.operators import map_form
 from spec.language.source import Source, class_text, docstring, without_docstring
 from spec.language.statements import BodyParser
-from spec.language.types import BOOL, EnumType, MapType, RecordType, SeqType, SetType, SortType, Type, WindowType, closure
+from spec.language.types import (
+    BOOL,
+    EnumType,
+    MapType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+    closure,
+)
 from spec.language.values import rule_id
 
 _EXTENSION = "after super(), an action may only set history variables and variables of its own class"
@@ -153,7 +164,9 @@ class Definitions:
             if name in self.members.unreadable:
                 raise self.members.unreadable[name]
             callable_ = [known for known, method in self.methods.items() if not method.kind]
-            instead = "write enabled(self.act)" if name == "enabled" else "define it in the protocol"
+            instead = (
+                "write enabled(self.act)" if name == "enabled" else "define it in the protocol"
+            )
             source.error(node, f"unknown method `{name}`", nearest_or(name, callable_, instead))
         method = self.methods[name]
         if method.kind:
@@ -435,7 +448,9 @@ def _is_tested_by_helper(name: str, body: list[ir.Statement]) -> bool:
 
 def _check_shared_maps(definitions: Definitions, body: list[ir.Statement]) -> None:
     """Refuse a change of an entry after `self.x = c`: under CPython, it would also change c."""
-    writes = [s for s in ir.walk_all(tuple(body)) if isinstance(s, ir.Store | ir.Insert | ir.Remove)]
+    writes = [
+        s for s in ir.walk_all(tuple(body)) if isinstance(s, ir.Store | ir.Insert | ir.Remove)
+    ]
     changed = {statement.variable for statement in writes if statement.keys}
     for statement in writes:
         name = definitions.shared_maps.get(statement.place)
@@ -585,7 +600,9 @@ def _temporal(definitions: Definitions, source: Source, tree: ast.FunctionDef, k
 
     def condition(statements: list[ast.stmt]) -> ir.Expr:
         with env.inner():
-            return BodyParser(source, definitions, env).value_body(statements, BOOL, tree, is_tested=True)
+            return BodyParser(source, definitions, env).value_body(
+                statements, BOOL, tree, is_tested=True
+            )
 
     premise = condition(_side(source, tree, 0)) if kind == "leads_to" else None
     body = condition(tree.body if premise is None else _side(source, tree, 1))

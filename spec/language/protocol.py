@@ -414,7 +414,11 @@ class Protocol:
                 yield Step(act.name, chosen)
                 return
             binder = act.parameters[len(chosen)]
-            for value in only[binder.name] if only and binder.name in only else values_in(binder.domain, state, dict(chosen)):
+            for value in (
+                only[binder.name]
+                if only and binder.name in only
+                else values_in(binder.domain, state, dict(chosen))
+            ):
                 yield from extend((*chosen, (binder.name, value)))
 
         activate(self.context)

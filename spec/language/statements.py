@@ -158,7 +158,9 @@ class BodyParser(ExpressionParser):
         if len(call.args) != 1 or len(call.keywords) > (rule is not None):
             self.source.error(call, "`require` takes one condition", 'write require(condition), or require(condition, rule="vote once per term")')
         name = self.definitions.rule(self.source, rule) if rule is not None else ""
-        return ir.Require(condition=self.condition(call.args[0]), rule=name, place=self.source.place(call))
+        return ir.Require(
+            condition=self.condition(call.args[0]), rule=name, place=self.source.place(call)
+        )
 
     def _let(self, node: ast.stmt, name: str, value: ir.Expr) -> ir.Statement:
         if name in self.env.locals:
@@ -206,7 +208,11 @@ class BodyParser(ExpressionParser):
     def _store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
         variable, keys, type_ = self._target(target)
         found = self.kept(value, type_)
-        if isinstance(type_, MapType) and not keys and (isinstance(value, ast.Name) or self.fixed.find(value)):
+        if (
+            isinstance(type_, MapType)
+            and not keys
+            and (isinstance(value, ast.Name) or self.fixed.find(value))
+        ):
             self.definitions.shared_maps[self.source.place(target)] = ast.unparse(value)
             found = self._entry_by_entry(found, type_)
         if isinstance(type_, MapType) and not keys and not isinstance(found, ir.MapComprehension):
@@ -275,7 +281,7 @@ class BodyParser(ExpressionParser):
     def value_body(
         self, nodes: list[ast.stmt], expected: Type | None, whole: ast.AST, is_tested: bool = False
     ) -> ir.Expr:
-        """The body of a helper or property: local definitions, `if ...: return`, and a final `return`.
+        """The body of a helper or property: local names, `if ...: return`, and a final `return`.
 
         The result of a property `is_tested`, like the condition of an `if`.
         """
@@ -300,7 +306,9 @@ class BodyParser(ExpressionParser):
                 with self.env.inner(shown(condition, True)):
                     then = self.value_body(body_nodes, expected, node, is_tested)
                 with self.env.inner(shown(condition, False)):
-                    otherwise = self.value_body(orelse or rest, expected or then.type, whole, is_tested)
+                    otherwise = self.value_body(
+                        orelse or rest, expected or then.type, whole, is_tested
+                    )
                 return ir.Conditional(type=then.type, condition=condition, then=then, otherwise=otherwise, place=self.source.place(node))
             case _:
                 self.source.error(

@@ -31,7 +31,9 @@ def has_row(rows: Sequence[tuple[ir.Expr, ...]]) -> ir.Expr:
     for first, *rest in rows:
         rests.setdefault(first, []).append(tuple(rest))
     cases = [
-        ir.Junction(type=BOOL, operator="and", operands=(first, has_row(rest))) if rest[0] else first
+        ir.Junction(type=BOOL, operator="and", operands=(first, has_row(rest)))
+        if rest[0]
+        else first
         for first, rest in rests.items()
     ]
     return _any_of(cases)

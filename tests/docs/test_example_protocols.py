@@ -77,7 +77,11 @@ def test_the_alternating_bit_fails_with_other_faults(load_spec, fault, violated)
 @pytest.mark.slow
 def test_the_token_ring_stabilizes_from_each_of_its_states():
     result = check(example("token_ring.py"))
-    assert (result.verdict, list(result.levels), result.temporal) == ("holds", [6**6], ("stabilizes",))
+    assert (result.verdict, list(result.levels), result.temporal) == (
+        "holds",
+        [6**6],
+        ("stabilizes",),
+    )
 
 
 @pytest.mark.parametrize(("values", "violated"), [(3, ""), (2, "stabilizes")])

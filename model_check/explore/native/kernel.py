@@ -16,8 +16,9 @@ after these, it has for each action the last state in which it would have left t
 of the scope, and the first deadlock, plus 1. `notes` has counters, and bit masks of the rules removed
 and of the properties and constraints wanted. So one compiled program serves all of them.
 
-With `GRAPH`, the search also makes the graph for liveness. A step's label is then `Fairness.of` plus 1, and a fair step that would leave the
-scope gives a row without words. `edges` has two words for each such step, and for each step that changes the state: its meta, and the fingerprint of
+With `GRAPH`, the search also makes the graph for liveness. A step's label is then `Fairness.of`
+plus 1, and a fair step that would leave the scope gives a row without words. `edges` has two words
+for each such step, and for each step that changes the state: its meta, and the fingerprint of
 the state after it (0 outside the scope).
 """
 

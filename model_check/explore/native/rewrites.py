@@ -80,7 +80,9 @@ def has_member(members: ir.Expr, name: str, *tests: ir.Expr) -> ir.Expr:
     """
     assert isinstance(members.type, SetType)
     member = ir.Name(type=members.type.of, name=name)
-    passes = ir.Junction(type=BOOL, operator="and", operands=(*tests, ir.Const(type=BOOL, value=True)))
+    passes = ir.Junction(
+        type=BOOL, operator="and", operands=(*tests, ir.Const(type=BOOL, value=True))
+    )
     match members:
         case ir.SetOperation(operator="|", left=left, right=right):
             either = (has_member(left, name, *tests), has_member(right, name, *tests))

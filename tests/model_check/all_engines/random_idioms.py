@@ -68,18 +68,27 @@ class Idioms(Generator):
             return super().whole_map(variable, kind)
         # Keys out of order are refused if the order of evaluation matters.
         keys = COLOURS if self.loose else self.chance.sample(COLOURS, 3)
-        return f"self.{variable} = Map({{{', '.join(f'{k}: {self.expr(kind[2], 1)}' for k in keys)}}})"
+        return (
+            f"self.{variable} = Map({{{', '.join(f'{k}: {self.expr(kind[2], 1)}' for k in keys)}}})"
+        )
 
     def guarded_action(self):
         """An action with guards in branches and loops, before all of its changes."""
         parameters = [(self.name("a"), kind) for kind in self.some([NODE, COLOUR, set_of(NODE)], 0)]
-        annotations = {name: self.pick(["Quorum[Node]", "Set[Node]"]) for name, kind in parameters if kind[0] == "set"}
+        annotations = {
+            name: self.pick(["Quorum[Node]", "Set[Node]"])
+            for name, kind in parameters
+            if kind[0] == "set"
+        }
         with self.within(locals=list(parameters)):
             lines = [*self.let(), *self.guard()]
             if self.odds(50):
                 rule = f'rule="{self.pick(RULES)}"'
                 lines += [f"if {self.expr(BOOL, 1)}:", f"    require({self.expr(BOOL, 1)}, {rule})"]
-            lines += [f"self.colour = {self.expr(COLOUR, 1)}", *(["self.term += 1"] * self.odds(50))]
+            lines += [
+                f"self.colour = {self.expr(COLOUR, 1)}",
+                *(["self.term += 1"] * self.odds(50)),
+            ]
         self.asked.append(("act_6", parameters))
         return self.method("act_6", parameters, lines, "action", annotations=annotations)
 
@@ -92,22 +101,34 @@ class Idioms(Generator):
         return self.pick(ways)(depth - 1)
 
     def emptiness(self, depth):
-        kinds = [kind for _, kind in self.variables if kind[0] in ("set", "seq") and self.readable(kind)]
+        kinds = [
+            kind for _, kind in self.variables if kind[0] in ("set", "seq") and self.readable(kind)
+        ]
         kind = self.pick([*kinds, set_of(NODE)])
         return self.pick(EMPTINESS).format(self.expr(kind, depth, named=True))
 
     def fixed_member(self, depth):
-        ways = [("{} in WARM", COLOUR), ("({}, {}) not in MATCHES", COLOUR), ("{} in BESIDE[{}]", COLOUR)]
+        ways = [
+            ("{} in WARM", COLOUR),
+            ("({}, {}) not in MATCHES", COLOUR),
+            ("{} in BESIDE[{}]", COLOUR),
+        ]
         ways += [("({}, {}) in LINKS", TERM)] * 2 * self.lists_terms
         text, kind = self.pick(ways)
         return f"({text.format(*(self.expr(kind, depth, named=True) for _ in range(text.count('{}'))))})"
 
     def through_fixed(self, depth):
         one, other = self.name("x"), self.name("x")
-        loops = [f"{one}, {other} in MATCHES", f"{one} in WARM", f"{one} in BESIDE[{self.expr(COLOUR, 0)}]"]
+        loops = [
+            f"{one}, {other} in MATCHES",
+            f"{one} in WARM",
+            f"{one} in BESIDE[{self.expr(COLOUR, 0)}]",
+        ]
         with self.within(loose=False, leaving=False) as scene:
             loop = self.pick(loops)
-            scene.locals += [(name, COLOUR) for name in (one, other) if re.search(rf"\b{name}\b", loop)]
+            scene.locals += [
+                (name, COLOUR) for name in (one, other) if re.search(rf"\b{name}\b", loop)
+            ]
             return f"{self.pick(['all', 'any'])}({self.expr(BOOL, depth)} for {loop})"
 
     def enabled(self, depth):
@@ -155,7 +176,9 @@ _ABOUT_MESSAGES = (
 
 def with_tables(text: str, chance) -> str:
     """A spec of messengers whose receipts consult fixed tables, and that has one more action."""
-    pairs = [(a, b) for a in range(3) for b in range(3) if chance.random() < (0.9 if a >= b else 0.3)]
+    pairs = [
+        (a, b) for a in range(3) for b in range(3) if chance.random() < (0.9 if a >= b else 0.3)
+    ]
     jumps = [f"Clock({chance.randrange(2)})" for _ in range(3)]
     fixed = f"HEEDED = set({pairs})\nLATE = {{1, {chance.choice([0, 2])}}}\nJUMPS = [{', '.join(jumps)}]\n"
     text = text.replace("class P(", f"{fixed}\nclass P(")

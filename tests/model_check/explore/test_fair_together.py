@@ -83,7 +83,9 @@ def test_the_verdict(load_spec, fairness, engine):
 
 
 @pytest.mark.long
-@pytest.mark.skipif(JAR not in os.environ, reason=f"set {JAR} to the path of tla2tools.jar to run TLC")
+@pytest.mark.skipif(
+    JAR not in os.environ, reason=f"set {JAR} to the path of tla2tools.jar to run TLC"
+)
 @pytest.mark.parametrize("fairness", VERDICTS)
 def test_tlc_gives_the_same(load_spec, fairness):
     assert judge(doors(load_spec, fairness)(), counted=False).verdict == VERDICTS[fairness]
@@ -103,7 +105,10 @@ def test_unfair_takes_out_each_entry_with_the_action(load_spec):
     ("entries", "message"),
     [
         ('("left or rihgt",)', "`rihgt` names no action; did you mean `right`?"),
-        ('("left | right",)', '`left | right` names no action; write "action", "action(parameter)" or "one_action or another"'),
+        (
+            '("left | right",)',
+            '`left | right` names no action; write "action", "action(parameter)" or "one_action or another"',
+        ),
         ('(("left", "right"),)', 'with the comma, or ("one_action or another",)'),
         ('("left(n) or right",)', "`left(n) or right` names different parameters in its actions"),
         ('("left(n) or right(quickly)",)', "name parameters of the same types in each"),

@@ -48,13 +48,18 @@ def random_graph(chance: random.Random) -> tuple[Graph, SimpleNamespace]:
     truth = np.array([chance.randrange(4) for _ in range(size)], np.int64)
     fairness = SimpleNamespace(ignored=frozenset(), names=["a", "b", "c"], strong=[chance.random() < 0.5 for _ in range(CONDITIONS)])
     # A step may meet several conditions, and several kinds of steps may meet one.
-    fairness.conditions = [frozenset({label, chance.randrange(CONDITIONS)}) for label in range(CONDITIONS)]
+    fairness.conditions = [
+        frozenset({label, chance.randrange(CONDITIONS)}) for label in range(CONDITIONS)
+    ]
     return Graph(1, *moving.T, limits, truth, lambda i, s: False), fairness
 
 
 def fair(graph: Graph, fairness: SimpleNamespace, loop: set[int], labels: set[int]) -> bool:
     """Whether a loop through these states, whose steps have these labels, is fair."""
-    strong, taken = fairness.strong, {c for label in labels - {-1} for c in fairness.conditions[label]}
+    strong, taken = (
+        fairness.strong,
+        {c for label in labels - {-1} for c in fairness.conditions[label]},
+    )
     possible = {(int(s), int(c)) for s, c in zip(graph.sources, graph.labels, strict=True) if c >= 0} | {(int(s), int(c)) for s, c in graph.limits}
     possible = {(s, c) for s, label in possible for c in fairness.conditions[label]}
     here = [[(s, c) in possible for s in loop] for c in range(CONDITIONS)]
@@ -74,7 +79,9 @@ def reached(graph: Graph, seeds: set[int], allowed: set[int]) -> set[int]:
     return found
 
 
-def violated(graph: Graph, fairness: SimpleNamespace, kind: str, holds: set[int], after: set[int] | None) -> bool:
+def violated(
+    graph: Graph, fairness: SimpleNamespace, kind: str, holds: set[int], after: set[int] | None
+) -> bool:
     """The same question, answered by trying every set of states as a loop."""
     states = set(range(graph.size))
     known = reached(graph, {0}, states)
@@ -86,7 +93,9 @@ def violated(graph: Graph, fairness: SimpleNamespace, kind: str, holds: set[int]
             if any(reached(graph, {s}, loop) != loop for s in loop) or (kind == "eventually_always" and loop <= holds):
                 continue
             edges = zip(graph.sources, graph.targets, graph.labels, strict=True)
-            if fair(graph, fairness, loop, {int(c) for s, t, c in edges if s in loop and t in loop}):
+            if fair(
+                graph, fairness, loop, {int(c) for s, t, c in edges if s in loop and t in loop}
+            ):
                 return True
     return False
 
@@ -98,7 +107,11 @@ def is_right(graph: Graph, fairness: SimpleNamespace, lasso: Lasso) -> bool:
         assert graph.sources[edge] == states[-1]
         states.append(int(graph.targets[edge]))
     loop = lasso.steps[lasso.before :]
-    return lasso.start == 0 and states[lasso.before] == states[-1] and fair(graph, fairness, set(states[lasso.before :]), {int(graph.labels[e]) for e in loop})
+    return (
+        lasso.start == 0
+        and states[lasso.before] == states[-1]
+        and fair(graph, fairness, set(states[lasso.before :]), {int(graph.labels[e]) for e in loop})
+    )
 
 
 def test_the_search_finds_what_a_naive_one_finds() -> None:
@@ -114,11 +127,19 @@ def test_the_search_finds_what_a_naive_one_finds() -> None:
             written = "eventually" if kind == "leads_to" else kind
             search = Search(graph, fairness)
             lasso = search.violation(kind, holds, after)
-            wrong = violated(graph, fairness, written, members(holds), None if since is None else members(since))
+            wrong = violated(
+                graph, fairness, written, members(holds), None if since is None else members(since)
+            )
             assert (lasso is not None) == wrong, (seed, kind)
             assert lasso is None or is_right(graph, fairness, lasso), (seed, kind)
             # The count of ends says whether the edge of the scope made the difference.
-            within = violated(replace(graph, limits=graph.limits[:0]), fairness, written, members(holds), None if since is None else members(since))
+            within = violated(
+                replace(graph, limits=graph.limits[:0]),
+                fairness,
+                written,
+                members(holds),
+                None if since is None else members(since),
+            )
             assert wrong or (search.ends_of_scope > 0) == within, (seed, kind)
             counts[wrong] += 1
     assert all(min(counts) > 50 for counts in found.values()), found

@@ -62,8 +62,18 @@ PLAIN = {
     "free": "not self.holders",
     "claim": "all(a == b for a in self.holders for b in self.holders)",
 }
-EMPTY = ["len(self.holders) == 0", "0 >= len(self.holders)", "len(self.holders) < 1", "not enabled(self.release)"]
-FILLED = ["self.holders", "len(self.holders) != 0", "0 < len(self.holders)", "len(self.holders) >= 1"]
+EMPTY = [
+    "len(self.holders) == 0",
+    "0 >= len(self.holders)",
+    "len(self.holders) < 1",
+    "not enabled(self.release)",
+]
+FILLED = [
+    "self.holders",
+    "len(self.holders) != 0",
+    "0 < len(self.holders)",
+    "len(self.holders) >= 1",
+]
 
 CASES = [
     ({}, True),
@@ -94,14 +104,20 @@ def test_z3_proves_what_holds_and_nothing_else(load_spec, parts, is_true):
     prover = Prover(cls, frozenset(), Limits(5))
     assert all(prover.discharge(each).discharged for each in prover.encoding.obligations) == is_true
     protocol = cls(cls.default_scope.replace(index=2))
-    found = check(protocol, engine="interpreter", properties=("claim",)).trace, bmc(protocol, 3).trace
+    found = (
+        check(protocol, engine="interpreter", properties=("claim",)).trace,
+        bmc(protocol, 3).trace,
+    )
     assert [trace is None for trace in found] == [is_true] * 2
 
 
 @pytest.mark.parametrize(
     ("parts", "found"),
     [
-        ({"free": "len(self.holders) == 1"}, "`len` has no unbounded form; `ionian bmc` and `ionian check` have one"),
+        (
+            {"free": "len(self.holders) == 1"},
+            "`len` has no unbounded form; `ionian bmc` and `ionian check` have one",
+        ),
         ({"assumed": "low == high"}, "`low` as a whole map has no unbounded form"),
     ],
 )

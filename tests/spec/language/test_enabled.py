@@ -105,7 +105,11 @@ QUESTIONS = {
 def asking(load_spec, base: str, questions: dict[str, str]):
     lines = [f"class P({base}):"]
     for number, question in enumerate(questions.values()):
-        lines += ["    @witness", f"    def asks_{number}(self) -> bool:", f"        return {question}"]
+        lines += [
+            "    @witness",
+            f"    def asks_{number}(self) -> bool:",
+            f"        return {question}",
+        ]
     return load_spec(SPEC + "\n".join(lines) + "\n").P
 
 

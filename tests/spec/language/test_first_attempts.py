@@ -125,40 +125,108 @@ ACCEPTED = {
     "map_shift": Attempt(SHIFT, **SLOTS),
     "option_as_number": Attempt("self.v += 1\nself.x = max(self.x, self.v)", type="Option[Num]", initial="Num(0)"),
     "augmented_sequence": Attempt("self.q += self.q"),
-    "any_map": Attempt("self.v[n] = self.v[m]", type="Map[Node, K]", initial="f", chosen=", f: Map[Node, K]"),
+    "any_map": Attempt(
+        "self.v[n] = self.v[m]", type="Map[Node, K]", initial="f", chosen=", f: Map[Node, K]"
+    ),
     "any_relation": Attempt(
         "require(self.v[n, m])\nself.s |= {n}",
         type="Map[tuple[Node, Node], bool]",
         initial="Map({(a, b): f[a, b] and a != b for a in Node for b in Node})",
         chosen=", f: Map[tuple[Node, Node], bool]",
     ),
-    "any_map_of_sets": Attempt("self.v[n] &= self.v[m]", type="Map[Node, Set[K]]", initial="f", chosen=", f: Map[Node, Set[K]]"),
+    "any_map_of_sets": Attempt(
+        "self.v[n] &= self.v[m]",
+        type="Map[Node, Set[K]]",
+        initial="f",
+        chosen=", f: Map[Node, Set[K]]",
+    ),
     "any_record": Attempt(type="Option[V]", initial="f", chosen=", f: Option[V]"),
-    "fixed_element": Attempt("require(self.x != TOP)\nself.x = TOP if KIND == K.B else self.x", above="TOP, KIND = Num(3), K.B"),
+    "fixed_element": Attempt(
+        "require(self.x != TOP)\nself.x = TOP if KIND == K.B else self.x",
+        above="TOP, KIND = Num(3), K.B",
+    ),
     "fixed_pairs": Attempt("self.v = (self.x, self.c[n]) in EDGES", above=PAIRS),
-    "fixed_pairs_of_numbers": Attempt("self.v = (self.c[n], self.x) not in EDGES", above="EDGES = [(0, 1), (1, 2), (2, 2), (9, 0)]"),
-    "through_pairs": Attempt("self.v = Set({b for a, b in EDGES if a <= self.x})", above=PAIRS, **NUMBERS),
-    "fixed_sets": Attempt("self.v = {self.x, self.c[n]} in EDGES", above="EDGES = {frozenset({0, 1}), frozenset({2})}"),
-    "fixed_records": Attempt("self.v = E(self.x, K.B) in EDGES and any(e.a == self.c[n] for e in EDGES)", above=RECORDS),
-    "table_of_sets": Attempt("self.v |= NEXT[self.x]", "all(k not in NEXT[k] for k in self.v)", above=SUCCESSORS, **NUMBERS),
-    "through_a_table": Attempt("self.x = max(k for k in NEXT[self.x]) if NEXT[self.x] else self.x", above=SUCCESSORS),
-    "table_as_list": Attempt("self.x = NEXT[self.x]", above="NEXT = [Num(2), Num(3), Num(1), Num(0)]"),
-    "table_of_tables": Attempt("self.v = LINK[self.x][self.c[n]] == 1", above="LINK = [[a % 2, 0, 1, a // 2] for a in range(4)]"),
+    "fixed_pairs_of_numbers": Attempt(
+        "self.v = (self.c[n], self.x) not in EDGES",
+        above="EDGES = [(0, 1), (1, 2), (2, 2), (9, 0)]",
+    ),
+    "through_pairs": Attempt(
+        "self.v = Set({b for a, b in EDGES if a <= self.x})", above=PAIRS, **NUMBERS
+    ),
+    "fixed_sets": Attempt(
+        "self.v = {self.x, self.c[n]} in EDGES", above="EDGES = {frozenset({0, 1}), frozenset({2})}"
+    ),
+    "fixed_records": Attempt(
+        "self.v = E(self.x, K.B) in EDGES and any(e.a == self.c[n] for e in EDGES)", above=RECORDS
+    ),
+    "table_of_sets": Attempt(
+        "self.v |= NEXT[self.x]",
+        "all(k not in NEXT[k] for k in self.v)",
+        above=SUCCESSORS,
+        **NUMBERS,
+    ),
+    "through_a_table": Attempt(
+        "self.x = max(k for k in NEXT[self.x]) if NEXT[self.x] else self.x", above=SUCCESSORS
+    ),
+    "table_as_list": Attempt(
+        "self.x = NEXT[self.x]", above="NEXT = [Num(2), Num(3), Num(1), Num(0)]"
+    ),
+    "table_of_tables": Attempt(
+        "self.v = LINK[self.x][self.c[n]] == 1",
+        above="LINK = [[a % 2, 0, 1, a // 2] for a in range(4)]",
+    ),
     "table_of_pairs": Attempt("self.x = GRID[self.x, self.c[n]]", above=GRID),
-    "long_table": Attempt("self.v = SQUARE.get(int(self.x) * 7, -1) > 40", above="SQUARE = {k: k * k for k in range(1, 300)}"),
+    "long_table": Attempt(
+        "self.v = SQUARE.get(int(self.x) * 7, -1) > 40",
+        above="SQUARE = {k: k * k for k in range(1, 300)}",
+    ),
     "long_set": Attempt("self.v = int(self.x) * 100 in SOME", above="SOME = set(range(1, 400, 3))"),
-    "partial_table": Attempt("self.v = KIND.get(self.x)", type="Option[K]", initial="None", above="KIND = {1: K.B, 2: K.A}"),
-    "partial_table_of_sets": Attempt("self.v = Set({k for k in NEXT.get(self.x, Set())})", above="NEXT = {1: {Num(3)}}", **NUMBERS),
-    "fixed_map_of_none": Attempt("self.v[K.A] = n", type="Map[K, Option[Node]]", initial="NOBODY", above="NOBODY = Map({k: None for k in K})"),
+    "partial_table": Attempt(
+        "self.v = KIND.get(self.x)",
+        type="Option[K]",
+        initial="None",
+        above="KIND = {1: K.B, 2: K.A}",
+    ),
+    "partial_table_of_sets": Attempt(
+        "self.v = Set({k for k in NEXT.get(self.x, Set())})",
+        above="NEXT = {1: {Num(3)}}",
+        **NUMBERS,
+    ),
+    "fixed_map_of_none": Attempt(
+        "self.v[K.A] = n",
+        type="Map[K, Option[Node]]",
+        initial="NOBODY",
+        above="NOBODY = Map({k: None for k in K})",
+    ),
     "literal_map": Attempt("self.v = Map({K.B: self.v[K.A], K.A: self.x})", **KINDS),
     "fixed_map": Attempt("if n == m:\n    self.v = START", above=START, **KINDS),
-    "dictionary_as_map": Attempt("self.v = Map(START)\nself.v[K.A] = self.x", above="START = {K.B: Num(2), K.A: Num(1)}", **KINDS),
-    "set_of_numbers": Attempt("self.v = len(self.s) in {1, int(self.c[n])}", "len(K) == 2 and self.x in Num"),
-    "first_member": Attempt("self.v = first(k for k in K if k != self.v)", type="Option[K]", initial="None"),
-    "first_of_fixed": Attempt("self.v = first(k for k in BOTH if k != self.v)", type="Option[K]", initial="None", above="BOTH = (K.B, K.A)"),
-    "empty_set": Attempt("require(not self.s - {n})\nself.v = bool(self.s)", "not self.s or len(self.s) != 0"),
-    "empty_sequence": Attempt("if self.q and not self.q.tail:\n    self.v = True", "self.s or not self.q"),
-    "enabled": Attempt("require(not enabled(self.fill, n))\nself.v = enabled(self.fill)", "enabled(self.a) or not self.s"),
+    "dictionary_as_map": Attempt(
+        "self.v = Map(START)\nself.v[K.A] = self.x",
+        above="START = {K.B: Num(2), K.A: Num(1)}",
+        **KINDS,
+    ),
+    "set_of_numbers": Attempt(
+        "self.v = len(self.s) in {1, int(self.c[n])}", "len(K) == 2 and self.x in Num"
+    ),
+    "first_member": Attempt(
+        "self.v = first(k for k in K if k != self.v)", type="Option[K]", initial="None"
+    ),
+    "first_of_fixed": Attempt(
+        "self.v = first(k for k in BOTH if k != self.v)",
+        type="Option[K]",
+        initial="None",
+        above="BOTH = (K.B, K.A)",
+    ),
+    "empty_set": Attempt(
+        "require(not self.s - {n})\nself.v = bool(self.s)", "not self.s or len(self.s) != 0"
+    ),
+    "empty_sequence": Attempt(
+        "if self.q and not self.q.tail:\n    self.v = True", "self.s or not self.q"
+    ),
+    "enabled": Attempt(
+        "require(not enabled(self.fill, n))\nself.v = enabled(self.fill)",
+        "enabled(self.a) or not self.s",
+    ),
     "enabled_after_a_change": Attempt("self.s -= {n}\nself.v = enabled(self.fill, m)"),
 }
 
@@ -199,19 +267,31 @@ REFUSED = {
         {"act": "require(self.v is not None)\nself.v = V(n=self.v.n, x=self.x)"},
     ),
     "plus_in_property": (Attempt(invariant="self.x + 1 > self.x"), "write int(self.x) + 1", {"invariant": "int(self.x) + 1 > self.x"}),
-    "enabled_as_method": (Attempt(invariant="self.a.enabled()"), "write enabled(self.a)", {"invariant": "enabled(self.a)"}),
+    "enabled_as_method": (
+        Attempt(invariant="self.a.enabled()"),
+        "write enabled(self.a)",
+        {"invariant": "enabled(self.a)"},
+    ),
     "enabled_after_a_sum": (
         Attempt("require(self.x + 1 < 3)\nself.x += 1", "enabled(self.a) or self.x > 1"),
         "write `int(x) + 1` in place of `x + 1`",
         {"act": "require(int(self.x) + 1 < 3)\nself.x += 1"},
     ),
-    "stored_fixed_set": (Attempt("self.v = NEXT[self.x]", above=SUCCESSORS, **NUMBERS), "write Set(NEXT[self.x])", {"act": "self.v = Set(NEXT[self.x])"}),
+    "stored_fixed_set": (
+        Attempt("self.v = NEXT[self.x]", above=SUCCESSORS, **NUMBERS),
+        "write Set(NEXT[self.x])",
+        {"act": "self.v = Set(NEXT[self.x])"},
+    ),
     "changed_fixed_map": (
         Attempt("self.v = START\nself.v[K.A] = self.x", above=START, **KINDS),
         "write Map({k: START[k] for k in K})",
         {"act": "self.v = Map({k: START[k] for k in K})\nself.v[K.A] = self.x"},
     ),
-    "stored_truth": (Attempt("self.v = self.s and n == m"), "write bool(self.s)", {"act": "self.v = bool(self.s) and n == m"}),
+    "stored_truth": (
+        Attempt("self.v = self.s and n == m"),
+        "write bool(self.s)",
+        {"act": "self.v = bool(self.s) and n == m"},
+    ),
     "union_type": (Attempt(type="Set[V | M]", initial="Set()"), "one @record with an enumeration", {"type": "Set[M]", "field": "K"}),
     "string": (Attempt(type="str", initial='"a"'), "declare an enumeration", {"type": "K", "initial": "K.A"}),
     "int": (Attempt(type="int", initial="0"), "write its elements as Term(0)", {"type": "Num", "initial": "Num(0)"}),

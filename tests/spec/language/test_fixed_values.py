@@ -136,7 +136,10 @@ def test_the_digest_is_the_same_in_every_process(load_spec):
         "print(spec_digest(import_file(pathlib.Path(sys.argv[1])).Flood.ir))"
     )
     for seed in ("1", "2"):
-        command, names = [sys.executable, "-c", program, spec.__file__], os.environ | {"PYTHONHASHSEED": seed}
+        command, names = (
+            [sys.executable, "-c", program, spec.__file__],
+            os.environ | {"PYTHONHASHSEED": seed},
+        )
         done = subprocess.run(command, env=names, capture_output=True, text=True, check=True)
         assert done.stdout.strip() == spec_digest(spec.Flood.ir)
 
@@ -160,7 +163,11 @@ def test_a_table_on_one_object_is_refused(load_spec):
 
 
 def test_an_explanation_names_both_ends_of_an_edge(load_spec):
-    flood = load_spec(FLOOD.replace("self.known[n] = self.known[m]", "self.known[n] = self.known[m]; self.known[m] = None")).Flood
+    flood = load_spec(
+        FLOOD.replace(
+            "self.known[n] = self.known[m]", "self.known[n] = self.known[m]; self.known[m] = None"
+        )
+    ).Flood
     facts = check(flood, engine="interpreter").explanation.facts()
     assert facts == ["a = 0", "b = 1", "self.known[b] = v1", "self.known[a] = None"]
 
@@ -171,6 +178,8 @@ def test_the_export_names_a_table(load_spec):
 
 
 def test_a_proof_refuses_a_table_over_a_sort_with_its_place(load_spec):
-    found = r":\d+:\d+: this map lists the elements of Node, so it has no unbounded form; `ionian bmc`"
+    found = (
+        r":\d+:\d+: this map lists the elements of Node, so it has no unbounded form; `ionian bmc`"
+    )
     with pytest.raises(SpecError, match=found):
         prove(load_spec(FLOOD).Flood)

@@ -35,7 +35,9 @@ def together(actions: list[ir.Action], chance: random.Random) -> str:
     if not shared or chance.random() < 0.3:
         return " or ".join(action.name for action in actions)
     type_ = chance.choice(shared)
-    return " or ".join(f"{a.name}({names[type_]})" for a, names in zip(actions, by_type, strict=True))
+    return " or ".join(
+        f"{a.name}({names[type_]})" for a, names in zip(actions, by_type, strict=True)
+    )
 
 
 def make_fair(cls: type[Protocol], chance: random.Random) -> None:
