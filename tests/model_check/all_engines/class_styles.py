@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import re
 import copy
 
 PASSED = "def passed(truth: bool) -> bool: return truth"
@@ -25,6 +26,9 @@ class Styles:
     def apply(self, count: int) -> list[str]:
         """Apply some styles. Returns their names."""
         methods = [item for item in self.cls.body if _kind(item) in ("action", "invariant")]
+        # A decoy has other parameters, and a style may add a guard after the changes.
+        asked = re.findall(r"enabled\(\w+\.(\w+)", ast.unparse(self.tree))
+        methods = [method for method in methods if method.name not in asked]
         self.chance.shuffle(methods)
         names = sorted(self.chance.sample(STYLES, min(count, len(methods))), key=STYLES.index)
         for name, method in zip(names, methods, strict=False):

@@ -163,9 +163,7 @@ def make_case(seed: int, folder: Path) -> Case:
     for attempt in range(100):
         try:
             return Draft(seed, attempt, folder).finish()
-        except (SpecError, *UNDEFINED) as error:
-            if "`enabled` cannot ask" in str(error):
-                continue  # a style may add a guard after the changes of an action
+        except (SpecError, *UNDEFINED):
             try:
                 Draft(seed, attempt, folder, dressed=False)
             except SpecError:

@@ -123,7 +123,7 @@ def test_a_map_whose_entries_need_names_is_refused(load_spec: Callable[[str], Mo
 @pytest.mark.parametrize(
     ("text", "what"),
     [
-        ("len(self.members) > 0", "`len`"),
+        ("len(self.members) < 9", "`len`"),
         ("sum(1 for n in self.members) > 0", "`sum`"),
         ("len(Node) > 0", "`len`"),
     ],

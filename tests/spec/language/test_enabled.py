@@ -158,6 +158,19 @@ def test_a_report_shows_no_method_as_a_value(load_spec):
     assert result.explanation.facts() == ["self.awake = {n1}"]
 
 
+def test_an_action_may_be_a_function_of_another_name(load_spec):
+    lines = [
+        "def doze(self, n: Node) -> None:",
+        "    require(n in self.awake)",
+        "class P(Base):",
+        "    sleep = action(doze)",
+        "    @invariant",
+        "    def i(self) -> bool:",
+        "        return enabled(self.sleep) == bool(self.awake)",
+    ]
+    assert check(load_spec(SPEC + "\n".join(lines)).P, engine="interpreter").trace is None
+
+
 def test_a_local_name_may_still_be_enabled(load_spec):
     text = SPEC.replace("found = self", "enabled = self").replace("found ==", "enabled ==")
     assert load_spec(text).Base.ir.action("take")
