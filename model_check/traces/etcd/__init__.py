@@ -27,6 +27,7 @@ the next line needs them.
 | `starts.py`, `restarts.py`, `elections.py`, `replication.py`, `batches.py`, `members.py` | the steps for each kind of line |
 | `explanations.py` | the possible explanations of a line: one, or several if the trace leaves a choice |
 | `checker.py` | the search among them |
+| `effort.py` | how long that search goes on |
 | `after_mismatch.py` | takes an invalid line as given, so that the check can go on |
 | `reasons.py` | one sentence that says why a line is invalid |
 
@@ -40,9 +41,9 @@ there fail, it returns to the latest choice on which one of the failures depends
 result. Combinations that have failed are remembered.
 
 **One heuristic.** If every alternative at a choice leads to the same failures, the search does not return to that choice for
-them. A trace that is found invalid in this way is checked again without the heuristic. If that check has not ended after going
-back 500 times, the first result stands, and the report says that it rests on the heuristic. After going back 5,000 times the
-verdict is UNDECIDED. Recorded traces rarely need more than a few.
+them. A trace that is found invalid in this way is checked again without the heuristic. Both searches together repeat only
+about as many lines as the trace has, unless the line is about members (`effort.py`). If choices are left untried, the result
+says so. After going back 5,000 times the verdict is UNDECIDED. Recorded traces rarely need more than a few.
 
 The line that is reported is the farthest one that any explanation has reached.
 """
