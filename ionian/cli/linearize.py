@@ -26,7 +26,7 @@ from model_check.histories.checker import INTERRUPTED, decide_history, located
 _BLINK = 0.3
 """The verdict waits so many seconds for its explanation, which reads better before it."""
 _LEAST_FOR_LOCATING = 2.0
-"""Without --timeout, the explanation gets as long as the verdict took, but at least these seconds."""
+"""Without --timeout, the explanation gets as long as the verdict took, and at least this."""
 
 
 @click.command()
@@ -65,7 +65,8 @@ def linearize(
 
     A history lists the operations of clients: when each started and ended, and what it returned. It is linearizable if the
     clients could have seen the same with a single copy of the data. If not, the first response that does not fit is shown.
-    Files may be compressed (.gz), and `-` is standard input. An invalid file is reported and skipped.
+    Files may be compressed (.gz), and `-` is standard input.
+    An invalid file is reported and skipped.
 
     \b
     ionian run raft --history history.ndjson

@@ -57,7 +57,8 @@ def print_coverage(out: Console, results: Sequence[Result]) -> None:
     time = duration(sum(result.seconds for result in results))
     covered = f"covered: {counted(len(outcomes), 'operation')} in {time}"
     if unknown := outcomes.count("unknown"):
-        covered += f"; {number(unknown)} had no reply, so both cases were allowed: effect or no effect"
+        both = "both cases were allowed: effect or no effect"
+        covered += f"; {number(unknown)} had no reply, so {both}"
     put(out, covered, 0)
 
 

@@ -52,7 +52,7 @@ def print_trace_result(out: Console, result: Result) -> None:
 
 
 def _print_valid(out: Console, result: Result, took: str) -> None:
-    """Print the verdict, and its caveats but the one that all traces share (`print_not_covered`)."""
+    """Print the verdict and its caveats. `print_not_covered` has the one that all traces share."""
     cut = [c for c in result.caveats if c == cut_off_caveat(result.cut_off_line or 0)]
     found = "; ".join([f"{counted(result.events, 'event')} match the spec", *map(str, cut)])
     print_verdict_on_file(out, result.verdict, f"{result.file}: {found} ({took})")

@@ -12,10 +12,14 @@ from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.gate import Grounds, caveats_of, objection
 from model_check.behaviour.inputs.file import caveats_of_reading
 from model_check.behaviour.verdict import Judged
-from model_check.histories import first_value
 from model_check.histories.client_order import doubts_about_order
 from model_check.histories.explain import NonLinearizable, explain, gets_as_far
-from model_check.histories.first_value import FirstValue
+from model_check.histories.first_value import (
+    FirstValue,
+    assumed_first_value,
+    caveats_of_first_values,
+    modest_first,
+)
 from model_check.histories.history import History, Operation, Value
 from model_check.histories.models import REFUSED, Model
 from model_check.histories.search import Stuck, Timeout
@@ -38,7 +42,7 @@ class Refutation:
     stuck: Mapping[Model, Stuck]
 
     def violation(self, deadline: float) -> NonLinearizable:
-        """The violation for the first value that gets furthest. Raises Timeout after the deadline."""
+        """The violation for the first value that gets furthest. Raises Timeout."""
         first, *others = sorted(self.stuck, key=lambda start: -self.stuck[start].returns)
         latest = explain(self.operations, first, self.stuck[first], deadline)
         for start in others:
@@ -62,7 +66,7 @@ class Result(Judged):
         violation: The first response that does not fit, for the first key that is not linearizable; None if unknown.
         stopped: Why the verdict is undecided, or why `violation` is unknown.
         first_values: The values that keys had before the history began, as far as it was unknown and an operation shows it.
-        objection: Why a history without a violation is undecided: the first caveat that forbids green.
+        objection: The caveat that makes a history without a violation undecided.
         caveats: All that the verdict assumes or leaves out.
         refutation: What is needed to locate the violation.
     """
@@ -94,9 +98,13 @@ class Result(Judged):
 
 
 def check_history(
-    history: History, model: Model, timeout: float | None = None, *, existing_data: bool | None = False
+    history: History,
+    model: Model,
+    timeout: float | None = None,
+    *,
+    existing_data: bool | None = False,
 ) -> Result:
-    """Check a history, and locate its violation. It all ends after `timeout` seconds, or on KeyboardInterrupt.
+    """Check a history, and locate its violation. `timeout` seconds or Ctrl-C end both.
 
     With `existing_data`, each key may have had any value before the history began. Otherwise it had the first value of the model.
     With None, the format decides, as in `ionian linearize`.
@@ -106,7 +114,11 @@ def check_history(
 
 
 def decide_history(
-    history: History, model: Model, timeout: float | None = None, *, existing_data: bool | None = False
+    history: History,
+    model: Model,
+    timeout: float | None = None,
+    *,
+    existing_data: bool | None = False,
 ) -> Result:
     """The verdict alone, as `check_history` gives it. `located` adds the violation.
 
@@ -131,7 +143,7 @@ def decide_history(
         verdict: Verdict = "undecided" if stopped else "not_linearizable"
         result = Result(history, model, verdict, time.monotonic() - started, stopped=stopped)
         return replace(result, caveats=tuple(caveats), refutation=refutation)
-    assumed = first_value.caveats_of_first_values(keys.first_values, are_declared=bool(existing_data))
+    assumed = caveats_of_first_values(keys.first_values, are_declared=bool(existing_data))
     grounds = Grounds(
         judged=sum(operation.outcome == "ok" for operation in history.operations),
         unit="response",
@@ -170,7 +182,7 @@ class _Keys:
     def refute(self, operations: Sequence[Operation]) -> Refutation | None:
         """Why the operations on one key have no linearization; None if they have one."""
         model = self._model
-        starts = first_value.modest_first(operations, model) if self._has_data else [model]
+        starts = modest_first(operations, model) if self._has_data else [model]
         stuck: dict[Model, Stuck] = {}
         for start in starts:
             if time.monotonic() > self._deadline:  # a short search never looks at the clock
@@ -180,11 +192,11 @@ class _Keys:
                 stuck[start] = found
                 continue
             confirm(found, operations, start)
-            first = first_value.assumed_first_value(found, operations, start, model.initial, [*stuck])
+            first = assumed_first_value(found, operations, start, model.initial, [*stuck])
             self.first_values += [first] if first else []
             if not any(doubt.effect == "not_green" for doubt in self.doubts):
-                # Another first value must not help here: the verdict would not name it.
-                self.doubts = doubts_about_order(found, operations, start, self._deadline) or self.doubts
+                doubts = doubts_about_order(found, operations, start, self._deadline)
+                self.doubts = doubts or self.doubts
             return None
         return Refutation(operations, stuck)
 

@@ -81,6 +81,6 @@ def _all_overlap(own: Sequence[Operation]) -> bool:
 
 
 def _overlap(earlier: Operation, later: Operation) -> bool:
-    """A response and the next request may get one time, if both operations take longer than that."""
+    """A response and the next request may get one time, if both operations take some time."""
     is_instant = earlier.invoked == earlier.end or later.invoked == later.end
     return later.invoked < earlier.end or (later.invoked == earlier.end and is_instant)

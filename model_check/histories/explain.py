@@ -63,7 +63,7 @@ def explain(operations: Sequence[Operation], model: Model, stuck: Stuck, deadlin
 def gets_as_far(
     violation: NonLinearizable, operations: Sequence[Operation], model: Model, deadline: float
 ) -> bool:
-    """Whether all responses before those at the time of a violation fit another first value, too."""
+    """Whether all responses before the time of a violation fit another first value, too."""
     earlier = [o for o in operations if o.end < violation.operation.end]
     prefix = _prefix(operations, sorted(earlier, key=lambda o: o.end))
     return not isinstance(decide(prefix, model, deadline), Stuck)

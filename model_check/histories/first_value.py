@@ -65,12 +65,12 @@ def modest_first(operations: Sequence[Operation], model: Model) -> list[Model]:
     """The possible models. No data comes first, and values that an update creates come last."""
     creator = _creators(operations, model)
     starts = possible_models(operations, model)
-    return sorted(starts, key=lambda m: (m.initial != model.initial, creator(m.initial) is not None))
+    return sorted(starts, key=lambda m: (m.initial != model.initial, bool(creator(m.initial))))
 
 
 def _creators(operations: Sequence[Operation], model: Model) -> Callable[[Value], Operation | None]:
     """For a value, an update that creates it if it takes effect, whatever its client was told."""
-    updates = {(o.function, o.arguments): o for o in reversed(operations) if o.function != model.read}
+    updates = {(o.function, o.arguments): o for o in operations[::-1] if o.function != model.read}
     sources = model.sources(replace(o, result=None) for o in updates.values())
 
     def creator(value: Value) -> Operation | None:
@@ -100,12 +100,12 @@ def assumed_first_value(
 
 
 def caveats_of_first_values(found: Sequence[FirstValue], *, are_declared: bool) -> Iterator[Caveat]:
-    """What a verdict assumes. A doubtful value rules out green, unless the user has declared data."""
+    """What a verdict assumes. A doubtful value rules out green, unless data is declared."""
     doubtful = [] if are_declared else [value for value in found if value.creator is not None]
     if doubtful and (creator := doubtful[0].creator) is not None:
         what = f"{doubtful[0]}, but {creator} (line {creator.line}) explains that value, too"
         fix = "if there was data, add --first-values unknown; if not, --first-values empty"
         yield Caveat("assumed", what, fix=fix, effect="not_green")
     if plain := [value for value in found if are_declared or value.creator is None]:
-        others = f", and {counted(len(plain) - 1, 'other key')} had a value, too" if plain[1:] else ""
-        yield Caveat("assumed", f"{plain[0]}{others}")
+        others = f", and {counted(len(plain) - 1, 'other key')} had a value, too"
+        yield Caveat("assumed", f"{plain[0]}{others if len(plain) > 1 else ''}")

@@ -94,7 +94,10 @@ def _possible(sources: dict[Value, list[Source]], initial: Value) -> dict[Value,
     waiting = [initial]
     for value, found in sources.items():
         for source in found:
-            (waiting if source.of_any else children.setdefault(source.predecessor, [])).append(value)
+            if source.of_any:
+                waiting.append(value)
+            else:
+                children.setdefault(source.predecessor, []).append(value)
     reached: set[Value] = set()
     while waiting:
         reached.add(value := waiting.pop())

@@ -38,8 +38,12 @@ def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
     from model_check.traces.etcd import checker as etcd  # noqa: PLC0415  # reading a spec takes longer than a short trace
 
     def validate(events: list[Event], invalid: int | None = None) -> Result:
-        found = etcd.check_all(events) if goes_on else (etcd.check(events, invalid), ())
-        (verdict, valid, at), all_invalid = found
+        if goes_on:
+            found, all_invalid = etcd.check_all(events)
+        else:
+            found = etcd.check(events) if invalid is None else etcd.check_again(events, invalid)
+            all_invalid = ()
+        verdict, valid, at = found
         return Result(str(file.path), verdict, len(events), valid, at, 0.0, invalid_lines=all_invalid)
 
     spans = [*set(short_logs.spans_of_events(real))] if any(event.log > short_logs.LONGEST_KEPT for event in real) else []

@@ -120,8 +120,8 @@ class Result(Judged):
         if any(line and line.presumed for line in (self.invalid_line, *self.invalid_lines)):
             found.append(NOT_ALL_TRIED)
         if self.verdict == "valid":
-            found += naming("never_reached", NOT_SEEN, self.monitor.not_seen if self.monitor else ())
-            found.append(CLIENTS_NOT_CHECKED)
+            not_seen = self.monitor.not_seen if self.monitor else ()
+            found += (*naming("never_reached", NOT_SEEN, not_seen), CLIENTS_NOT_CHECKED)
         return tuple(found)
 
     @property

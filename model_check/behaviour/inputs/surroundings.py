@@ -32,7 +32,9 @@ def sorted_fields(
     The names of the others go to `skipped`, except the one that is `wanted`. Raises BadLine.
     """
     own = known_fields(line, record, known, skipped, harmless=frozenset([wanted.lower()]))
-    others = [] if len(own) == len(record) else [f for f in record.items() if f[0].lower() not in known]
+    others = []
+    if len(own) < len(record):
+        others = [(name, value) for name, value in record.items() if name.lower() not in known]
     if isinstance(record, Enclosed):
         for name, value in record.around:
             if name.lower() not in known - {NOTE}:
@@ -40,7 +42,7 @@ def sorted_fields(
             elif own.setdefault(name.lower(), value) == value:
                 skipped.pop(name, None)
             else:
-                raise BadLine(line, quoted(name), "stands in the event and beside it; keep one of them")
+                raise BadLine(line, quoted(name), "stands in the event and beside it; rename one")
         others += [(name, value.strip('"')) for name, value in _ASSIGNMENT.findall(record.text)]
         others += [(ENCLOSING, ".".join(record.path))] if record.path else []
     skipped.pop(wanted, None)

@@ -41,9 +41,11 @@ there fail, it returns to the latest choice on which one of the failures depends
 result. Combinations that have failed are remembered.
 
 **One heuristic.** If every alternative at a choice leads to the same failures, the search does not return to that choice for
-them. A trace that is found invalid in this way is checked again without the heuristic. Both searches together repeat only
-about as many lines as the trace has, unless the line is about members (`effort.py`). If choices are left untried, the result
-says so. After going back 5,000 times the verdict is UNDECIDED. Recorded traces rarely need more than a few.
+them. A trace that is found invalid in this way is checked again without the heuristic.
+
+**Limits.** Both searches together repeat about as many lines as the trace has, unless the line is
+about members (`effort.py`). If choices are left untried, the result says so. After going back 5,000
+times the verdict is UNDECIDED. Recorded traces rarely need more than a few.
 
 The line that is reported is the farthest one that any explanation has reached.
 """

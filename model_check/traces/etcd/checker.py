@@ -95,21 +95,23 @@ def check_all(events: list[Event]) -> tuple[Findings, tuple[InvalidLine, ...]]:
     return first, tuple(found)
 
 
-def check(events: list[Event], invalid: int | None = None) -> Findings:
-    """Check a trace: first with the heuristic, then without it if the result rests on it.
-
-    `invalid` is the position of a line that an earlier check has found invalid.
-    """
+def check(events: list[Event]) -> Findings:
+    """Check a trace: first with the heuristic, then without it if the result rests on it."""
     first = TraceChecker(events)
-    found = first.check(invalid)
+    found = first.check()
     if found[0] != "invalid" or not first.used_heuristic or first.effort.is_spent:
         return found
-    if first.farthest == invalid:
-        return found
-    second = TraceChecker(events, False, first.effort, first.farthest)
+    effort = first.effort.for_members() if first.concerns_members else first.effort
+    second = TraceChecker(events, False, effort, first.farthest)
     exact = second.check()
-    is_complete = exact[0] == "invalid" and not second.used_heuristic
-    return exact if is_complete or exact[0] == "valid" or second.farthest > first.farthest else found
+    has_ended = exact[0] != "undecided" and not second.used_heuristic
+    return exact if has_ended or exact[0] == "valid" or second.farthest > first.farthest else found
+
+
+def check_again(events: list[Event], invalid: int) -> Findings:
+    """Check a trace whose invalid line is known, without searching for a way around that line."""
+    found = TraceChecker(events).check(invalid)
+    return found if found[1] == invalid else check(events)
 
 
 class TraceChecker:
@@ -121,6 +123,7 @@ class TraceChecker:
         effort: How many lines may be explained again.
         farthest: The position of the farthest invalid line among the events.
         invalid_line: That line, with the reason.
+        concerns_members: Whether that reason may follow from a much earlier choice.
         farthest_steps: The steps of the spec up to that line, each with the line that it explains.
     """
 
@@ -139,7 +142,7 @@ class TraceChecker:
         """The position of the farthest line that any search has begun to explain."""
         self.farthest = -1
         self.invalid_line: InvalidLine | None = None
-        self._concerns_members = False
+        self.concerns_members = False
         self.farthest_steps: list[tuple[Step, int]] = []
         self._phases = dict(self.replay.phases)
         """Those before the present line."""
@@ -163,7 +166,7 @@ class TraceChecker:
         self._tried: set[int] = set()
 
     def check(self, invalid: int | None = None) -> Findings:
-        """Check the trace once, with or without the heuristic. It ends at the position `invalid`."""
+        """Check the trace once. A failure at the position `invalid` is final."""
         replay = self.replay
         while replay.position < len(self.events):
             if self._gives_up():
@@ -185,7 +188,7 @@ class TraceChecker:
         """Whether the search has repeated enough lines, and is still before the one that fails."""
         if not self.effort.is_spent or self.replay.position > self._reached:
             return False
-        return not (self.uses_heuristic and self._concerns_members)
+        return not (self.uses_heuristic and self.concerns_members)
 
     def _refusal(self) -> Findings:
         line = self.invalid_line and replace(self.invalid_line, presumed=self.used_heuristic)
@@ -246,7 +249,7 @@ class TraceChecker:
             why = "every way to explain this line contradicts an earlier line"
             refusal = refusal or TraceMismatch("", "", why)
             self.invalid_line = self._invalid_line(event, refusal)
-            self._concerns_members = concerns_members(self.events, choice.position, refusal)
+            self.concerns_members = concerns_members(self.events, choice.position, refusal)
         return False
 
     def _outcome(self, choice: _Choice) -> Outcome:

@@ -20,6 +20,7 @@ from model_check.traces.verdict import TraceMismatch
 LEAST_LINES = 2_000
 """The search may repeat so many lines, however short the trace is."""
 
+_FOR_MEMBERS = 4
 _SHOWN = re.compile(r"(state\.\w+|role|log|name) == ")
 _OF_MEMBERS = re.compile(r"conf|member|promotable|change|recount|agreed|self\.(won|lost)")
 _STEPS_OF_MEMBERS = ("apply_change", "reject_change", "restore")
@@ -36,6 +37,10 @@ class Effort:
     def for_trace(events: Sequence[Event]) -> Effort:
         """The effort that a whole trace is worth."""
         return Effort(max(len(events), LEAST_LINES))
+
+    def for_members(self) -> Effort:
+        """A new and greater effort, for a second search about members."""
+        return Effort(self.allowed * _FOR_MEMBERS)
 
     @property
     def is_spent(self) -> bool:

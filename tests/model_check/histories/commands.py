@@ -20,14 +20,23 @@ class Answer:
 def op(client, operation, arguments, invoked, returned=None, /, **more):
     """One line of a history. By default it takes one unit of time."""
     times = {"invoked": invoked, "returned": invoked + 1 if returned is None else returned}
-    return {"client": client, "operation": operation, "arguments": arguments, **times, "outcome": "ok"} | more
+    return {
+        "client": client,
+        "operation": operation,
+        "arguments": arguments,
+        **times,
+        "outcome": "ok",
+    } | more
 
 
 def linearize(folder: Path, lines, model="register", *, key=None, first_values=None) -> Answer:
     path, written = folder / "history", folder / "result.json"
     text = lines if isinstance(lines, str) else "".join(f"{json.dumps(line)}\n" for line in lines)
     path.write_text(text)
-    options = [*(["--key", key] if key else []), *(["--first-values", first_values] if first_values else [])]
+    options = [
+        *(["--key", key] if key else []),
+        *(["--first-values", first_values] if first_values else []),
+    ]
     with redirect_stdout(io.StringIO()) as shown, redirect_stderr(shown):
         status = run(["linearize", str(path), "--model", model, "--json", str(written), *options])
     said = " ".join(shown.getvalue().split())
@@ -35,7 +44,9 @@ def linearize(folder: Path, lines, model="register", *, key=None, first_values=N
         return Answer(status, said, {})
     (found,) = json.loads(written.read_text())
     history = read_history(path, None, MODELS[model], key_field=key)
-    result = check_history(history, MODELS[model], existing_data=first_values and first_values == "unknown")
+    result = check_history(
+        history, MODELS[model], existing_data=first_values and first_values == "unknown"
+    )
     assert bool(result) is (status == 0)
     assert found["caveats"] == [caveat.to_json() for caveat in result.caveats]
     assert all(str(caveat) in said for caveat in result.caveats)

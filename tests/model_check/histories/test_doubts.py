@@ -7,10 +7,22 @@ from tests.model_check.histories.commands import linearize, op
 TWICE = [op(1, "append", ["x"], 0, key="k"), op(1, "get", [], 2, key="k", result="xx")]
 EXPLAINED = {
     "an append twice": ("kv", TWICE),
-    "twice, after old data": ("kv", [op(1, "append", ["x"], 0), op(1, "get", [], 2, result="oldxx")]),
-    "a read from the future": ("register", [op(1, "read", [], 0, result=5), op(2, "write", [5], 2)]),
-    "a failed write": ("register", [op(1, "write", [5], 0, outcome="fail"), op(1, "read", [], 2, result=5)]),
-    "a refused cas": ("register", [op(1, "cas", [None, 5], 0, result=False), op(1, "read", [], 2, result=5)]),
+    "twice, after old data": (
+        "kv",
+        [op(1, "append", ["x"], 0), op(1, "get", [], 2, result="oldxx")],
+    ),
+    "a read from the future": (
+        "register",
+        [op(1, "read", [], 0, result=5), op(2, "write", [5], 2)],
+    ),
+    "a failed write": (
+        "register",
+        [op(1, "write", [5], 0, outcome="fail"), op(1, "read", [], 2, result=5)],
+    ),
+    "a refused cas": (
+        "register",
+        [op(1, "cas", [None, 5], 0, result=False), op(1, "read", [], 2, result=5)],
+    ),
 }
 
 
@@ -35,20 +47,34 @@ def test_json_has_every_first_value(tmp_path):
 
 
 def test_no_first_value_is_assumed_if_none_is_needed(tmp_path):
-    answer = linearize(tmp_path, [op(1, "get", [], 0, 3, result="x"), op(2, "append", ["x"], 1)], "kv")
+    answer = linearize(
+        tmp_path, [op(1, "get", [], 0, 3, result="x"), op(2, "append", ["x"], 1)], "kv"
+    )
     assert (answer.status, answer.result["first_values"], answer.result["caveats"]) == (0, [], [])
 
 
 def stale(times, clients=(1, 1, 1), seen=1):
     calls = [("write", [1]), ("write", [2]), ("read", [])]
-    return [op(client, *call, *time, result=seen) for client, call, time in zip(clients, calls, times, strict=True)]
+    return [
+        op(client, *call, *time, result=seen)
+        for client, call, time in zip(clients, calls, times, strict=True)
+    ]
 
 
 DATE = 1_796_117_400
 CLOCKS = {
-    "milliseconds": (stale([(DATE + s + 0.1, (DATE + s) * 1000 + 200) for s in range(3)]), "1,000 times"),
-    "three clients": (stale([(DATE + s, (DATE + s) * 10**9 + 5) for s in range(3)], (1, 2, 3)), "1,000 times"),
-    "one line": (stale([(DATE, DATE * 1000), (DATE + 2, DATE + 3), (DATE + 4, DATE + 5)], (1, 2, 3)), "1,000 times"),
+    "milliseconds": (
+        stale([(DATE + s + 0.1, (DATE + s) * 1000 + 200) for s in range(3)]),
+        "1,000 times",
+    ),
+    "three clients": (
+        stale([(DATE + s, (DATE + s) * 10**9 + 5) for s in range(3)], (1, 2, 3)),
+        "1,000 times",
+    ),
+    "one line": (
+        stale([(DATE, DATE * 1000), (DATE + 2, DATE + 3), (DATE + 4, DATE + 5)], (1, 2, 3)),
+        "1,000 times",
+    ),
     "since the start": (stale([(0, 1000), (2, 3000), (4, 5000)], (1, 2, 3)), "1,000 times"),
     "whole seconds": (stale([(7, 7)] * 3), "overlaps another of its own"),
     "whole seconds, two clients": (stale([(7, 7)] * 3, (1, 1, 2)), "overlaps another of its own"),
@@ -87,4 +113,7 @@ def test_operations_that_are_dated_in_two_units_are_an_error(tmp_path):
     times = [(DATE, DATE + 1), ((DATE + 2) * 1000, (DATE + 3) * 1000), (DATE + 4, DATE + 5)]
     answer = linearize(tmp_path, stale(times, (1, 2, 3)))
     assert answer.status == 2
-    assert "history:2: invoked is about 1,000 times that of line 3; write all times in one unit" in answer.said
+    assert (
+        "history:2: invoked is about 1,000 times that of line 3; write all times in one unit"
+        in answer.said
+    )

@@ -23,8 +23,12 @@ def test_a_lost_append_is_refuted_in_few_steps():
     def call(draw: random.Random):
         return ("append", (f"{next(numbers)};",)) if draw.random() < 0.7 else ("get", ())
 
-    operations = [*record(KeyValue(), call, clients=10, operations=100, crashes=0.02, seed=1).operations]
-    last = max((o for o in operations if o.function == "get" and o.outcome == "ok"), key=lambda o: o.end)
+    operations = [
+        *record(KeyValue(), call, clients=10, operations=100, crashes=0.02, seed=1).operations
+    ]
+    last = max(
+        (o for o in operations if o.function == "get" and o.outcome == "ok"), key=lambda o: o.end
+    )
     assert isinstance(Search(operations, KeyValue()).run(steps=500), list)
     operations[operations.index(last)] = replace(last, result=last.result.replace(";11;", ";"))
     assert isinstance(Search(operations, KeyValue()).run(steps=500), Stuck)

@@ -9,7 +9,11 @@ from tests.model_check.histories.commands import linearize, op
 
 def two_registers(seen):
     """x gets 1 and y gets 2. Then x is read."""
-    return [("x", op(1, "write", [1], 0)), ("y", op(1, "write", [2], 2)), ("x", op(1, "read", [], 4, result=seen))]
+    return [
+        ("x", op(1, "write", [1], 0)),
+        ("y", op(1, "write", [2], 2)),
+        ("x", op(1, "read", [], 4, result=seen)),
+    ]
 
 
 def events(*operations):
@@ -70,20 +74,51 @@ def test_a_key_of_zero_may_be_left_out(tmp_path):
 def test_what_cannot_be_a_key_is_only_named(tmp_path):
     lines = [op(1, "write", [n], 2 * n) for n in range(8)]
     for n, line in enumerate(lines):
-        line |= {"ts": n // 2, "durationMs": n % 3, "node": f"n{n % 2}", "load": n % 2 + 0.5, "id": n, "run": 1}
+        line |= {
+            "ts": n // 2,
+            "durationMs": n % 3,
+            "node": f"n{n % 2}",
+            "load": n % 2 + 0.5,
+            "id": n,
+            "run": 1,
+        }
     lines += [op(1, "write", [0], 20, outcome="fail", reason=why) for why in ("busy", "no leader")]
     answer = linearize(tmp_path, lines)
     assert answer.status == 0
-    assert answer.result["skipped"]["fields"] == ["ts", "durationMs", "node", "load", "id", "run", "reason"]
+    assert answer.result["skipped"]["fields"] == [
+        "ts",
+        "durationMs",
+        "node",
+        "load",
+        "id",
+        "run",
+        "reason",
+    ]
 
 
 @pytest.mark.parametrize(
     ("lines", "key", "said"),
     [
-        ([{"key": "x", "op": op(1, "write", [1], 0, key="y")}], None, '1: "key" stands in the event and beside it'),
-        ([op(1, "write", [1], 0, key=1), op(1, "write", [1], 2, key="1")], None, "2: the key differs"),
-        ([op(1, "write", [1], 0, key="x"), op(1, "read", [], 2, result=5)], None, "2: missing field key"),
-        ([op(1, "write", [1], 0, name="x"), op(1, "write", [1], 2)], "name", '2: missing field "name"'),
+        (
+            [{"key": "x", "op": op(1, "write", [1], 0, key="y")}],
+            None,
+            '1: "key" stands in the event and beside it',
+        ),
+        (
+            [op(1, "write", [1], 0, key=1), op(1, "write", [1], 2, key="1")],
+            None,
+            "2: the key differs",
+        ),
+        (
+            [op(1, "write", [1], 0, key="x"), op(1, "read", [], 2, result=5)],
+            None,
+            "2: missing field key",
+        ),
+        (
+            [op(1, "write", [1], 0, name="x"), op(1, "write", [1], 2)],
+            "name",
+            '2: missing field "name"',
+        ),
         ([op(1, "write", [1], 0, name="x", key="y")], "name", "1: the operation has the field key"),
         ([op(1, "write", [0], 0), op(1, "read", [], 2)], None, "2: missing field result"),
         ([op(1, "read", [], 2)], None, "1: missing field result"),
@@ -129,7 +164,13 @@ def test_jepsens_key_under_another_name(tmp_path):
 )
 def test_floats_and_keywords_are_values(written, seen, status, tmp_path):
     assert linearize(tmp_path, events(("write", written, ""), ("read", seen, ""))).status == status
-    assert linearize(tmp_path, f"0 :invoke :write {written}\n0 :ok :write {written}\n0 :invoke :read nil\n0 :ok :read {seen}\n").status == status
+    assert (
+        linearize(
+            tmp_path,
+            f"0 :invoke :write {written}\n0 :ok :write {written}\n0 :invoke :read nil\n0 :ok :read {seen}\n",
+        ).status
+        == status
+    )
     if ":" not in written and "M" not in written:
         text = f"{json.dumps(op(1, 'write', [-7], 0))}\n{json.dumps(op(1, 'read', [], 2, result=-8))}\n"
         assert linearize(tmp_path, text.replace("-7", written).replace("-8", seen)).status == status
@@ -138,7 +179,14 @@ def test_floats_and_keywords_are_values(written, seen, status, tmp_path):
 @pytest.mark.parametrize(("seen", "status"), [("ab", 0), ("a", 1)])
 @pytest.mark.parametrize("colon", ["", ":"])
 def test_jepsens_json_with_keys_and_faults(seen, status, colon, tmp_path):
-    lines = [{"process": f"{colon}nemesis", "type": f"{colon}info", "f": "start", "value": {"n1": ["n2"]}}]
+    lines = [
+        {
+            "process": f"{colon}nemesis",
+            "type": f"{colon}info",
+            "f": "start",
+            "value": {"n1": ["n2"]},
+        }
+    ]
     for f, value in (("put", "a"), ("append", "b"), ("get", seen)):
         for kind in ("invoke", "ok"):
             event = {"process": 0, "type": colon + kind, "f": colon + f, "value": [7, value]}
@@ -169,6 +217,8 @@ def test_a_number_at_the_very_end_may_be_cut_off(tmp_path):
     assert "assumed: the number at the end of line 4 is complete" in answer.said
 
 
-@pytest.mark.parametrize("last", ["0 :ok :read 1 0 :ok :read 2", '0 :ok :read "\\q"', "0 :ok read 1", "0 :ok :read ]"])
+@pytest.mark.parametrize(
+    "last", ["0 :ok :read 1 0 :ok :read 2", '0 :ok :read "\\q"', "0 :ok read 1", "0 :ok :read ]"]
+)
 def test_a_damaged_last_line_is_not_taken_as_cut_off(last, tmp_path):
     assert linearize(tmp_path, WRITTEN + last).status == 2

@@ -20,7 +20,9 @@ def random_lines(draw, model):
     call = register_call if model.name == "register" else key_value_call
     sizes = {"clients": draw.randint(1, 4), "operations": draw.randint(3, 14)}
     keys = ["x", "y", "z"][: draw.randint(1, 3)]
-    operations = [*record(model, call, keys=keys, crashes=0.05, seed=draw.getrandbits(32), **sizes).operations]
+    operations = [
+        *record(model, call, keys=keys, crashes=0.05, seed=draw.getrandbits(32), **sizes).operations
+    ]
     reads = [i for i, o in enumerate(operations) if o.function == model.read and o.outcome == "ok"]
     values = [value for o in operations for value in o.arguments]
     if reads and values and draw.random() < 0.5:
@@ -43,7 +45,9 @@ def timed(line, clock, names=("invoked", "returned")):
 
 
 def in_go(time):
-    return f"{datetime.fromtimestamp(time + 3600, UTC):%Y-%m-%d %H:%M:%S} +0100 CET m=+{time - DATE}.5"
+    return (
+        f"{datetime.fromtimestamp(time + 3600, UTC):%Y-%m-%d %H:%M:%S} +0100 CET m=+{time - DATE}.5"
+    )
 
 
 SAME = {
@@ -63,15 +67,21 @@ RENAMED = {
 TWO_UNITS = {
     "returned": lambda line: timed(line, lambda time: time * 1000, ["returned"]),
     "invoked": lambda line: timed(line, lambda time: time * 1000, ["invoked"]),
-    "one client": lambda line: timed(line, lambda time: time * 1000) if line["client"] == "0" else line,
+    "one client": lambda line: (
+        timed(line, lambda time: time * 1000) if line["client"] == "0" else line
+    ),
 }
 
 
 def judged(lines, model, path, key_field=None):
     """The verdict, or "error", with the cause."""
-    path.write_text(lines if isinstance(lines, str) else "".join(f"{json.dumps(line)}\n" for line in lines))
+    path.write_text(
+        lines if isinstance(lines, str) else "".join(f"{json.dumps(line)}\n" for line in lines)
+    )
     try:
-        result = check_history(read_history(path, None, model, key_field=key_field), model, existing_data=None)
+        result = check_history(
+            read_history(path, None, model, key_field=key_field), model, existing_data=None
+        )
     except InputError as error:
         return "error", error.message
     return result.verdict, result.objection

@@ -22,7 +22,11 @@ MANY_CHOICES = DATA / "rejectconf+learner-9100273.ndjson.gz"
 def explained(monkeypatch):
     """The positions of all lines that the search has begun to explain."""
     positions, ways = [], checker.ways
-    monkeypatch.setattr(checker, "ways", lambda replay, *line: positions.append(replay.position) or ways(replay, *line))
+    monkeypatch.setattr(
+        checker,
+        "ways",
+        lambda replay, *line: positions.append(replay.position) or ways(replay, *line),
+    )
     return positions
 
 
@@ -34,7 +38,10 @@ def test_one_wrong_commit_index(explained, tmp_path, capsys):
     assert run(["trace", "validate", str(path), "--json", str(written)]) == 1
     assert len(explained) < 2.1 * len(lines)
     (result,) = json.loads(written.read_text())
-    assert (result["line"], result["reason"]) == (2845, "node 4's commit must be 37 in this line, not 38")
+    assert (result["line"], result["reason"]) == (
+        2845,
+        "node 4's commit must be 37 in this line, not 38",
+    )
     assert NOT_ALL_TRIED.to_json() in result["caveats"]
     assert str(NOT_ALL_TRIED) in " ".join(capsys.readouterr().out.split())
 
@@ -56,7 +63,9 @@ def test_a_wrong_choice_about_members_is_mended_without_any_effort_left(name, mo
     assert checker.check(read_etcd_events(TraceFile(DATA / f"{name}.ndjson.gz")))[0] == "valid"
 
 
-@pytest.mark.parametrize(("name", "is_valid"), [("crash-1", True), ("bad-leader-minority-line108", False)])
+@pytest.mark.parametrize(
+    ("name", "is_valid"), [("crash-1", True), ("bad-leader-minority-line108", False)]
+)
 def test_terminal_json_and_python_agree(name, is_valid, tmp_path, capsys):
     path = DATA / f"{name}.ndjson.gz"
     result = check_trace(path)
@@ -65,4 +74,6 @@ def test_terminal_json_and_python_agree(name, is_valid, tmp_path, capsys):
     shown = " ".join(capsys.readouterr().out.split())
     assert result.caveats
     assert all(str(caveat) in shown for caveat in result.caveats)
-    assert json.loads((tmp_path / "json").read_text())[0]["caveats"] == [c.to_json() for c in result.caveats]
+    assert json.loads((tmp_path / "json").read_text())[0]["caveats"] == [
+        c.to_json() for c in result.caveats
+    ]

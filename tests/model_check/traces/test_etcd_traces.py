@@ -137,7 +137,7 @@ def test_the_command_says_what_departs_and_writes_it_down(tmp_path: Path, capsys
     assert (first["verdict"], first["line"]) == ("valid", None)
     assert (second["verdict"], second["line"], second["action"]) == ("invalid", 276, "advance_commit")
     own = {"file", "verdict", "events", "valid_events", "line", "reason", "rule", "action", "conjunct", "cut_off_line", "monitor", "seconds"}
-    assert set(second) == own | {"skipped", "explained", "version", "format_version"}
+    assert set(second) == own | {"caveats", "skipped", "explained", "version", "format_version"}
 
 
 @pytest.mark.parametrize(

@@ -402,7 +402,7 @@ def test_the_format_is_found_and_the_report_names_everything(tmp_path: Path, cap
     assert (first["verdict"], first["events"], first["line"]) == ("valid", 13, None)
     assert (second["verdict"], second["line"], second["action"]) == ("invalid", 9, "become_leader")
     own = {"file", "verdict", "events", "valid_events", "line", "reason", "rule", "action", "conjunct", "cut_off_line", "monitor", "seconds"}
-    assert set(second) == own | {"explained", "version", "format_version"}
+    assert set(second) == own | {"caveats", "explained", "version", "format_version"}
 
 
 def test_a_simulated_run_can_be_written_and_validated(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -18,7 +18,9 @@ DOCUMENTS = {
     "indented": lambda events: json.dumps(events, indent=2) + "\n",
     "an event a line": lambda events: "[\n" + ",\n".join(map(json.dumps, events)) + ",\n]\n",
     "jq": lambda events: joined(json.dumps(event, indent=2) for event in events),
-    "batches": lambda events: f"{json.dumps(events[:2], indent=1)}\n{json.dumps(events[2:], indent=1)}",
+    "batches": lambda events: (
+        f"{json.dumps(events[:2], indent=1)}\n{json.dumps(events[2:], indent=1)}"
+    ),
     "Windows": lambda events: json.dumps(events, indent=1).replace("\n", "\r\n").encode("utf-16"),
     "gzip": lambda events: gzip.compress(json.dumps(events, indent=1).encode()),
 }
