@@ -70,7 +70,8 @@ class Focus:
 
     @cached_property
     def _inner(self) -> set[str]:
-        return {n.target.id for n in parts_of(self.node) if isinstance(n, ast.comprehension) and isinstance(n.target, ast.Name)}
+        loops = (node for node in parts_of(self.node) if isinstance(node, ast.comprehension))
+        return {name for loop in loops for name in _targets(loop)}
 
 
 def explain(protocol: Protocol, name: str, state: State, after: State | None = None, *, arguments: tuple[Any, ...] = ()) -> Explanation:
@@ -78,16 +79,34 @@ def explain(protocol: Protocol, name: str, state: State, after: State | None = N
     if name == TYPE_INVARIANT and (ill_typed(protocol, state) or not hasattr(protocol, name)):
         return _explain_types(protocol, state)
     activate(protocol.context)
-    prop = next(p for p in protocol.ir.properties if p.name == name)
     frames = [protocol.frame(state), *([] if after is None else [protocol.frame(after)])]
     start = body_of(type(protocol), name, [*frames, *arguments])
     if start and isinstance(start.node, ast.Tuple):
         start = _at(start, start.node.elts[1])  # what a `@leads_to` promises
     focus = narrow(start, False) if start else None
-    place = shown_place(prop.place.file, prop.place.line)
+    whole = name_only(protocol, name, arguments=arguments)
     if focus is None:
-        return Explanation(name, prop.doc, place, name, place, (), tuple((b.name, show(a)) for b, a in zip(prop.parameters, arguments, strict=True)))
-    return Explanation(name, prop.doc, place, focus.failure, shown_place(focus.file, focus.node.lineno), focus.given, _values(focus))
+        return whole
+    place = shown_place(focus.file, focus.node.lineno)
+    return replace(
+        whole,
+        conjunct=focus.failure,
+        conjunct_place=place,
+        given=focus.given,
+        values=_values(focus),
+    )
+
+
+def name_only(
+    protocol: Protocol, name: str, *states: State, arguments: tuple[Any, ...] = ()
+) -> Explanation:
+    """Like `explain`, but it evaluates nothing, and so names no part of the property."""
+    prop = next((p for p in protocol.ir.properties if p.name == name), None)
+    if prop is None:
+        return _explain_types(protocol, states[0])
+    place = shown_place(prop.place.file, prop.place.line)
+    values = tuple((b.name, show(a)) for b, a in zip(prop.parameters, arguments, strict=True))
+    return Explanation(name, prop.doc, place, name, place, (), values)
 
 
 def _explain_types(protocol: Protocol, state: State) -> Explanation:
@@ -216,17 +235,24 @@ def _at(focus: Focus, node: ast.expr) -> Focus:
     return replace(focus, node=node)
 
 
+def _targets(loop: ast.comprehension) -> list[str]:
+    """The names between `for` and `in`."""
+    return [node.id for node in ast.walk(loop.target) if isinstance(node, ast.Name)]
+
+
 def _bindings(generators: list[ast.comprehension], focus: Focus) -> Iterator[Focus]:
     """The focus with each binding of a comprehension's variables that passes its filters, in order."""
     if not generators:
         yield focus
         return
     generator, *rest = generators
-    name, over = ast.unparse(generator.target), evaluate(generator.iter, focus.names)
+    names, over = _targets(generator), evaluate(generator.iter, focus.names)
     given = (*focus.given, *(text_of(test, focus.file) for test in generator.ifs))
     # Take sets in the order of their elements, not of their hashes. Then the explanation is the same every time.
     for element in sorted(over, key=sort_key) if isinstance(over, frozenset | set) else over:
-        inner = replace(focus, names={**focus.names, name: element}, bound=(*focus.bound, name), given=given)
+        parts = element if isinstance(generator.target, ast.Tuple) else (element,)
+        known = {**focus.names, **dict(zip(names, parts, strict=True))}
+        inner = replace(focus, names=known, bound=(*focus.bound, *names), given=given)
         if all(evaluate(test, inner.names) for test in generator.ifs):
             yield from _bindings(rest, inner)
 
@@ -241,9 +267,13 @@ def _values(focus: Focus) -> tuple[tuple[str, str], ...]:
         while isinstance(read, ast.Subscript) and not focus.can_evaluate(read):
             read = read.value
         try:
-            found[text_of(read, focus.file)] = show(evaluate(read, focus.names))
+            value = evaluate(read, focus.names)
+            if not callable(value):  # the action in `enabled(self.act)`
+                found[text_of(read, focus.file)] = show(value)
         except Undefined:  # the expression is in a branch that was not taken
             found[text_of(read, focus.file)] = "no value"
+        except AttributeError:
+            continue  # likewise, and the variable belongs to a part that is switched off
     return tuple(found.items())
 
 
