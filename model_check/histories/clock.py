@@ -22,10 +22,9 @@ FINER_CLOCK = "use a finer clock, or write positions in the record"
 
 def check_units(operations: Sequence[Operation]) -> None:
     """Raise BadLine if some operations are dated in seconds, say, and others in milliseconds."""
-    first = min(operations, key=lambda o: o.invoked)
-    dates = sorted((o for o in operations if o.invoked >= _A_DATE), key=lambda o: o.invoked)
+    dates = sorted(operations, key=lambda o: o.invoked)
     # Nanoseconds since the start of a run grow as much, but they begin far below any date.
-    if first.invoked < _A_DATE:
+    if dates[0].invoked < _A_DATE:
         return
     for earlier, later in pairwise(dates):
         if later.invoked > earlier.invoked * (_UNIT - 10):
@@ -75,6 +74,8 @@ def _all_overlap(own: Sequence[Operation]) -> bool:
     for place in range(1, len(own)):
         if _overlap(own[latest], own[place]):
             alone -= {latest, place}
+        elif latest in alone:
+            return False  # no later operation can reach it
         if own[place].end >= own[latest].end:
             latest = place
     return not alone

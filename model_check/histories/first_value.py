@@ -63,15 +63,18 @@ def possible_models(operations: Sequence[Operation], model: Model) -> list[Model
 
 def modest_first(operations: Sequence[Operation], model: Model) -> list[Model]:
     """The possible models. No data comes first, and values that an update creates come last."""
-    creator = _creators(operations, model)
     starts = possible_models(operations, model)
+    if len(starts) == 1:
+        return starts
+    creator = _creators(operations, model)
     return sorted(starts, key=lambda m: (m.initial != model.initial, bool(creator(m.initial))))
 
 
 def _creators(operations: Sequence[Operation], model: Model) -> Callable[[Value], Operation | None]:
     """For a value, an update that creates it if it takes effect, whatever its client was told."""
     updates = {(o.function, o.arguments): o for o in operations[::-1] if o.function != model.read}
-    sources = model.sources(replace(o, result=None) for o in updates.values())
+    swapping = (replace(o, result=None) if o.result is False else o for o in updates.values())
+    sources = model.sources(swapping)
 
     def creator(value: Value) -> Operation | None:
         found = (updates[source.update] for source in sources(value))

@@ -20,10 +20,12 @@ def read_value(line: int, value: object) -> Value:
 
     `1.0` is the number 1, but `"1"` stays a text. The keyword `:a` is the text `":a"`.
     """
+    if value is None or type(value) is int or type(value) is str:
+        return value
     value = _plain(value)
     if isinstance(value, Keyword):
         return f":{value}"
-    if value is None or (isinstance(value, int | float | str) and not isinstance(value, bool)):
+    if isinstance(value, int | float | str) and not isinstance(value, bool):
         return value
     raise BadLine(line, "a value must be a number, a string, a keyword or nothing (nil, null)")
 
@@ -55,7 +57,7 @@ class KeyNames:
         """The name of a key; None for no key. Raises BadLine."""
         if key is None:
             return None
-        key = _plain(key)
+        key = key if type(key) is str else _plain(key)
         if isinstance(key, bool) or not isinstance(key, int | float | str):
             raise BadLine(line, f"{self._field} must be a string, a number or null")
         name = str(key.digits if isinstance(key, ExactTime) else key)
