@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import ast
-import re
 import copy
+import re
 
 PASSED = "def passed(truth: bool) -> bool: return truth"
 _DECOY = "def passed(truth: bool) -> bool: return True"
