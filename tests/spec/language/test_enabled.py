@@ -105,7 +105,11 @@ QUESTIONS = {
 def asking(load_spec, base: str, questions: dict[str, str]):
     lines = [f"class P({base}):"]
     for number, question in enumerate(questions.values()):
-        lines += ["    @witness", f"    def asks_{number}(self) -> bool:", f"        return {question}"]
+        lines += [
+            "    @witness",
+            f"    def asks_{number}(self) -> bool:",
+            f"        return {question}",
+        ]
     return load_spec(SPEC + "\n".join(lines) + "\n").P
 
 
@@ -152,6 +156,19 @@ def test_a_report_shows_no_method_as_a_value(load_spec):
     cls = load_spec(text + "        return enabled(self.ping) or not self.awake\n").P
     result = check(cls(Scope(node=1, count=2, channel_slot=1)), engine="interpreter")
     assert result.explanation.facts() == ["self.awake = {n1}"]
+
+
+def test_an_action_may_be_a_function_of_another_name(load_spec):
+    lines = [
+        "def doze(self, n: Node) -> None:",
+        "    require(n in self.awake)",
+        "class P(Base):",
+        "    sleep = action(doze)",
+        "    @invariant",
+        "    def i(self) -> bool:",
+        "        return enabled(self.sleep) == bool(self.awake)",
+    ]
+    assert check(load_spec(SPEC + "\n".join(lines)).P, engine="interpreter").trace is None
 
 
 def test_a_local_name_may_still_be_enabled(load_spec):
