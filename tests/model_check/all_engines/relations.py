@@ -37,6 +37,8 @@ _FUTURE = "from __future__ import annotations\n"
 _SIZES = {"Node": 2, "Item": 1, "Term": 2, "Index": 1, "Clock": 2, "ChannelSlot": 2}
 _SMALL = 40
 """A spec with more states is searched only one step deep."""
+_RESERVED = ("error", "a reserved name")
+"""A proof refuses a few names, and says so."""
 
 
 def _break(spec, _):
@@ -83,6 +85,10 @@ class Comparison:
     command: str
     plain: tuple
     rewritten: tuple
+
+    @property
+    def differs(self) -> bool:
+        return self.rewritten not in (self.plain, _RESERVED)
 
 
 def _loaded(tree, names, folder, fair=(), more=""):
@@ -144,7 +150,7 @@ def _answer(command, spec, depth, names) -> tuple:
     except InternalError:
         raise
     except IonianError as error:
-        return ("error", type(error).__name__)
+        return _RESERVED if "is reserved in" in str(error) else ("error", type(error).__name__)
     # A class and a method may have got the same name.
     former = {new: old for old, new in names.items() if not old[0].isupper()}
     caveats = [
@@ -205,10 +211,10 @@ def main(first: int, end: int) -> int:
             [
                 found.command,
                 found.plain[0],
-                "differences" if found.plain != found.rewritten else "equal",
+                "differences" if found.differs else "equal",
             ]
         )
-        if found.plain != found.rewritten:
+        if found.differs:
             print(found, flush=True)  # noqa: T201  # a command
     print(dict(counts))  # noqa: T201  # likewise
     return int(counts["differences"] > 0)

@@ -12,7 +12,7 @@ from rewritings import REWRITINGS
 
 def differences(seeds, folder, command=""):
     found = (compare(seed, folder, command) for seed in seeds)
-    return [each for each in found if each.plain != each.rewritten]
+    return [each for each in found if each.differs]
 
 
 @pytest.mark.slow

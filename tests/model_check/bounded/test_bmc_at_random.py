@@ -47,7 +47,8 @@ def compare(protocol: Protocol, constraints: tuple[str, ...], found: Counter[str
         assert result.cross_check is None, "CPython found it, and the solver did not"
         found[f"violated after {result.depth}"] += 1
         return
-    assert (result.verdict, result.depth) == ("holds" if protocol.ir.safety_properties else "inconclusive", DEPTH)
+    has_grounds = protocol.ir.safety_properties and wanted.generated_states
+    assert (result.verdict, result.depth) == ("holds" if has_grounds else "inconclusive", DEPTH)
     for witness in protocol.ir.of_kind("witness"):
         depth = first_reached(protocol, witness, constraints)
         assert depth == wanted.witnesses[witness.name], witness.name
