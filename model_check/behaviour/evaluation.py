@@ -163,6 +163,7 @@ def abstraction(protocol: Protocol, refinement: str) -> tuple[Protocol, ir.Refin
     for name in (name for name in names if name not in protocol.scope.sizes):
         message = f"the scope of {target.ir.name} has `{name}`, and that of {protocol.ir.name} does not; use the same sorts and constants in both"
         raise SpecError(message, mapping.place.file, mapping.place.line, mapping.place.column)
+    _refuse_other_sorts(protocol, mapping)
     systems = {name: system for name, system in protocol.quorum_systems.items() if name in names}
     shared = (*dict(protocol.ir.switches), *protocol.dropped_switches)
     given = {
@@ -173,3 +174,13 @@ def abstraction(protocol: Protocol, refinement: str) -> tuple[Protocol, ir.Refin
     sizes = {name: given.get(name, 0) for name in (*names, *dict(target.ir.switches))}
     # The mapping sets every variable. One of a part that is off must keep its initial value.
     return with_variables_of(target.ir, target(Scope(**sizes), quorums=systems)), mapping
+
+
+def _refuse_other_sorts(protocol: Protocol, mapping: ir.Refinement) -> None:
+    """A scope has no size for a sort that only the mapping goes through."""
+    for node in ir.walk_all(tuple(value for _, value in mapping.assignments)):
+        sort = node.of if isinstance(node, ir.SortSize) else getattr(node, "sort", None)
+        sort = node.type if isinstance(node, ir.SortDomain) else sort
+        if isinstance(sort, SortType) and sort.cls not in protocol.context.sizes:
+            found = f"`{mapping.name}` uses the sort {sort.name}, which {protocol.ir.name} lacks"
+            raise mapping.place.error(f"{found}; use only the sorts of its variables and actions")

@@ -96,3 +96,18 @@ def test_a_solver_does_not_pass_a_violation_behind_a_sum(command, status, ionian
     few = "\n    @invariant\n    def few(self) -> bool:\n        return self.tries < 2\n"
     found, text = ionian(f"{command} {changed('guard_after_sum.py', edits, few)}")
     assert (found, "few fails after retry()" in text) == (status, status == 3)
+
+
+def test_a_sort_that_only_a_mapping_uses_is_refused(ionian, lock):
+    more = """
+class Day(Sort):
+    pass
+
+class Same(Lock):
+    @refines(Lock)
+    def image(self) -> Lock:
+        return Lock.state_of(has=Map({n: any(self.has[n] for d in Day) for n in Node}))
+"""
+    path = lock(more=more)
+    status, text = ionian(f"refine {path}:Same {path}:Lock")
+    assert (status, "`image` uses the sort Day, which Same lacks" in text) == (2, True)

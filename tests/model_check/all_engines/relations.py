@@ -214,6 +214,8 @@ def main(first: int, end: int) -> int:
                 "differences" if found.differs else "equal",
             ]
         )
+        if seed % 500 == 499:
+            print(f"up to seed {seed}", flush=True)  # noqa: T201  # a command
         if found.differs:
             print(found, flush=True)  # noqa: T201  # a command
     print(dict(counts))  # noqa: T201  # likewise
