@@ -156,8 +156,7 @@ def _answer(command, spec, depth, names) -> tuple:
     caveats = [
         (caveat.kind, caveat.effect, [former.get(name, name) for name in caveat.names])
         for caveat in result.caveats
-        # A mixin may hold any Python, so an idle method without any effect is not named there.
-        if caveat.kind != "switched_off" and caveat.what != "nothing calls"
+        if caveat.kind != "switched_off"
     ]
     return (
         result.verdict,

@@ -29,15 +29,19 @@ def renamed(tree, chance):
 
 def in_mixins(tree, chance):
     """Move the first methods of each protocol into mixins. The order of the actions stays."""
+    called = {node.attr for node in ast.walk(tree) if isinstance(node, ast.Attribute)}
     for cls in protocols_in(tree):
         methods = _methods(cls)
+        # In a mixin, a method that nothing calls is not a part of the spec, nor are its rules.
+        idle = [m for m in methods if not m.decorator_list and m.name not in {*called, "init"}]
         ends = sorted(chance.randint(1, len(methods)) for _ in range(chance.randint(1, 3)))
         for start, end in zip([0, *ends], ends, strict=False):
             (mixin,) = _lines(f"class {cls.name}Part{len(cls.bases)}: pass")
-            mixin.body += methods[start:end]
+            mixin.body += [method for method in methods[start:end] if method not in idle]
             tree.body.insert(tree.body.index(cls), mixin)
             cls.bases.insert(0, ast.Name(mixin.name))
-        cls.body = [item for item in cls.body if item not in methods[: ends[-1]]] + [ast.Pass()]
+        moved = [method for method in methods[: ends[-1]] if method not in idle]
+        cls.body = [item for item in cls.body if item not in moved] + [ast.Pass()]
     return {}
 
 
