@@ -2,22 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, fields, is_dataclass, replace
-from typing import Any, Literal, TypeAlias
+from typing import TYPE_CHECKING, Any, Literal, TypeAlias
 
 from model_check.behaviour import itf
+from model_check.behaviour.caveats import Caveat, obstacle
 from model_check.behaviour.deadlock import explain_deadlock, is_deadlock
 from model_check.behaviour.endless import instances
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, guarded, well_typed
 from model_check.behaviour.explain import Explanation, explain
-from model_check.behaviour.gate import Grounds, objection
+from model_check.behaviour.gate import Grounds, caveats_of
+from model_check.behaviour.spec_caveats import spec_caveats
+from model_check.behaviour.switches import refuse_switched_off, switches_off
 from model_check.behaviour.trace import Origin, Trace, short
 from spec.former_names import present_name
 from spec.language import Protocol, SpecError, State, Step, ir
 from spec.language.errors import InternalError, did_you_mean
 
 Verdict: TypeAlias = Literal["holds", "no violation found", "violated", "inconclusive"]
+Explainer: TypeAlias = Callable[..., Explanation]
+"""A function like `explain`."""
 
 EXIT_STATUS = {
     **dict.fromkeys(("holds", "no violation found", "proved", "conforms", "valid", "linearizable"), 0),
@@ -30,6 +35,27 @@ EXIT_STATUS = {
 def worst_status(statuses: Iterable[int]) -> int:
     """The exit status of a command with several verdicts. An error comes first, then a violation, then an inconclusive verdict."""
     return min(statuses, key=(2, 1, 3, 0).index)
+
+
+class Judged:
+    """The base of every result: it is true only if its command would have exit status 0.
+
+    A subclass has `verdict` and `caveats`, as fields or as properties.
+    """
+
+    if TYPE_CHECKING:
+
+        @property
+        def verdict(self) -> str:
+            """A key of `EXIT_STATUS`."""
+
+        @property
+        def caveats(self) -> tuple[Caveat, ...]:
+            """All that the verdict does not cover."""
+
+    def __bool__(self) -> bool:
+        """Without this, `assert check(spec)` could never fail."""
+        return EXIT_STATUS[self.verdict] == 0
 
 
 class EngineError(InternalError):
@@ -51,7 +77,7 @@ class Bounds:
 
 
 @dataclass(kw_only=True, repr=False)
-class EngineResult:
+class EngineResult(Judged):
     """The fields that every engine's result has.
 
     `trace` is a behaviour that violates a property, confirmed by CPython, and `explanation` says why. `stopped` says why a search
@@ -76,15 +102,40 @@ class EngineResult:
         return None
 
     @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the verdict does not cover. A violation or an early end leaves few to name."""
+        if self.trace is not None:
+            return self.context()
+        if self.stopped:
+            return (
+                Caveat("skipped", f"stopped: {self.stopped}", (), self.so_far(), "not_green"),
+                *self.context(),
+            )
+        grounds = self.grounds()
+        return self.context() if grounds is None else (*caveats_of(grounds), *self.of_spec())
+
+    def context(self) -> tuple[Caveat, ...]:
+        """The caveats that matter for every verdict."""
+        return () if self.origin.protocol is None else switches_off(self.origin.protocol)
+
+    def of_spec(self) -> tuple[Caveat, ...]:
+        """The caveats that lie in the spec itself."""
+        return () if self.origin.protocol is None else spec_caveats(self.origin.protocol)
+
+    def so_far(self) -> str:
+        """What an engine that was stopped has shown."""
+        return ""
+
+    @property
     def objection(self) -> str:
         """Why a completed search without a violation is not green. Empty if the gate has no objection."""
-        if self.trace is not None or self.stopped:
-            return ""
-        grounds = self.grounds()
-        return "" if grounds is None else objection(grounds)
+        grounds = None if self.trace is not None or self.stopped else self.grounds()
+        found = None if grounds is None else obstacle(caveats_of(grounds))
+        return "" if found is None else found.statement
 
     def select(self, *names: str, **more: object) -> dict[str, Any]:
-        """The origin, then the named attributes, then `more`, as JSON values."""
+        """The origin, the named attributes, the caveats, then `more`, as JSON values."""
+        names = (*names, "caveats")
         return {**self.origin.to_json(), **{name: as_json(getattr(self, name)) for name in names}, **as_json(more)}
 
     @property
@@ -128,6 +179,8 @@ def resolve_names(protocol: Protocol, kind: str, wanted: str | tuple[str, ...], 
     wanted = (wanted,) if isinstance(wanted, str) else wanted
     known = tuple(p.name for p in protocol.ir.of_kind("constraint")) if kind == "constraint" else properties_of(protocol)
     found = tuple(present_name(name.replace("-", "_"), known) for name in wanted)
+    for name in found:
+        refuse_switched_off(protocol, name)
     check_names(f"{protocol.ir.name}: {kind}", found, (*known, *more))
     return found
 
@@ -149,16 +202,20 @@ def words_of_start(start: Trace | None, source: str = "a given trace") -> str:
     return "" if start is None else f"the state after step {len(start.steps)} of {source}"
 
 
-def confirm(protocol: Protocol, name: str, trace: Trace) -> tuple[Trace, Explanation]:
+def confirm(
+    protocol: Protocol, name: str, trace: Trace, explain: Explainer = explain
+) -> tuple[Trace, Explanation]:
     """The trace, marked with the property that its end violates, and the explanation. Raises EngineError if it is not violated."""
-    explanation = violation(protocol, name, trace)
+    explanation = violation(protocol, name, trace, explain)
     if explanation is None:
         where = f"after {len(trace.steps)} steps" if trace.loop is None else "by an endless behaviour"
         raise EngineError(f"internal error: the engine reports `{name}` violated {where}, CPython finds it true; please report it")
     return replace(trace, violates=name), explanation
 
 
-def violation(protocol: Protocol, name: str, trace: Trace) -> Explanation | None:
+def violation(
+    protocol: Protocol, name: str, trace: Trace, explain: Explainer = explain
+) -> Explanation | None:
     """Why the last state, the last step or the loop of a trace violates a property. None if it does not, or if the property is unknown."""
     state = trace.states[-1]
     if name == DEADLOCK:

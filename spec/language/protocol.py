@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import ast
+import copy
 import functools
 import itertools
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from types import FunctionType
 from typing import Any, ClassVar, Self, TypeVar, cast, overload
 
 from spec.language import ir as tree
+from spec.language.choices import initial_choices, values_in
 from spec.language.context import Context, QuorumSystem, Scope, activate, active
 from spec.language.errors import NotEnabled, ScopeError, SpecError, did_you_mean, running_line, short_path
 from spec.language.ladder import Rung
@@ -23,9 +25,10 @@ from spec.language.live.witness import compare, compare_instance
 from spec.language.parser import read_protocol
 from spec.language.set_order import AscendingSet, ascending, order_matters
 from spec.language.source import class_text
-from spec.language.switches import with_switches
+from spec.language.switches import init_with, with_switches
+from spec.language.tables import missing_key
 from spec.language.types import SortType, elements_of
-from spec.language.values import ChannelSlot, Map, Seq, quorums, rule_id, show, sort_key, subsets
+from spec.language.values import ChannelSlot, Map, Seq, rule_id, show, sort_key
 from spec.quorums import majorities
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -212,7 +215,11 @@ class Protocol:
     order: ClassVar[tuple[type, ...]] = ()
     """For a proof: the sorts from the highest to the lowest; functions lead down."""
     weakly_fair: ClassVar[tuple[str, ...]] = ()
-    """For liveness: actions that happen in the end if they stay possible. `"send"` is the action with any arguments, `"send(n)"` is it for each n."""
+    """For liveness: actions that happen in the end if they stay possible.
+
+    `"send"` is the action with any arguments, and `"send(n)"` is the action for each n.
+    With `"send(n) or receive(n)"`, one of the two happens if one or the other stays possible.
+    """
     strongly_fair: ClassVar[tuple[str, ...]] = ()
     """For liveness: actions that happen in the end if they are possible again and again."""
     theorems: ClassVar[tuple[str, ...]] = ()
@@ -303,8 +310,9 @@ class Protocol:
             number = given.sizes[element.name] if isinstance(element, tree.Constant) else element.value
             assert isinstance(number, int)
             name, least = sort_option(element.type.name), number + 1 - element.type.cls.beyond
-            if given.sizes[name] < least:
+            if given.sizes.get(name, least) < least:
                 raise ScopeError(f"{short_path(str(element.place))}: {element.type}({number}) lies outside the scope; write {name}={least} or more")
+        _check_tables(cls.ir, given)
         return Scope(**{name: given.sizes[name] for name in names}, **{name: 1 for name in switches if switches[name]})
 
     @classmethod
@@ -349,9 +357,9 @@ class Protocol:
     def initial_states(self) -> list[State]:
         """All initial states, in the order of init's parameters."""
         found = []
-        for step in self.choices(self.ir.init, State((), ())):
+        for arguments in initial_choices(self.ir.init, self.context):
             with suppress(NotEnabled):
-                found.append(self.initial_state(*(value for _, value in step.arguments)))
+                found.append(self.initial_state(*arguments))
         return list(dict.fromkeys(found))
 
     def initial_state(self, *arguments: Any) -> State:
@@ -406,28 +414,15 @@ class Protocol:
                 yield Step(act.name, chosen)
                 return
             binder = act.parameters[len(chosen)]
-            for value in only[binder.name] if only and binder.name in only else self._domain(binder.domain, state, dict(chosen)):
+            for value in (
+                only[binder.name]
+                if only and binder.name in only
+                else values_in(binder.domain, state, dict(chosen))
+            ):
                 yield from extend((*chosen, (binder.name, value)))
 
         activate(self.context)
         return list(extend(()))
-
-    def _domain(self, domain: tree.Domain, state: State, chosen: dict[str, Any]) -> list[Any]:
-        match domain:
-            case tree.SortDomain(type=type_):
-                return elements_of(type_, self.context.sizes)
-            case tree.QuorumDomain(sort=sort):
-                return quorums(sort.cls)
-            case tree.SubsetDomain(sort=sort):
-                return subsets(sort.cls)
-            case tree.SetDomain(set=tree.Read(variable=variable, keys=keys)):
-                held = state[variable]
-                if keys:
-                    key = tuple(chosen[k.name] for k in keys if isinstance(k, tree.Name))
-                    held = held[key if len(key) > 1 else key[0]]
-                return sorted(ascending(held) if self.context.set_class is AscendingSet else held, key=sort_key)
-            case _:
-                raise AssertionError(domain)
 
     def holds(self, prop: tree.Property, state: State, after: State | None = None) -> bool:
         """The value of a property in a state (of a step where it is one of steps)."""
@@ -485,6 +480,17 @@ def _read(cls: type[Protocol]) -> None:
     type.__setattr__(cls, "__reading__", reading)
 
 
+def _check_tables(protocol: tree.ProtocolIR, scope: Scope) -> None:
+    """Raise ScopeError if a fixed table or a literal map lacks a key of the scope."""
+    sizes: dict[type, int] = {s.cls: scope.sizes[sort_option(s.name)] for s in protocol.sorts}
+    for table in protocol.tables:
+        sorts = [key for key in table.keys if isinstance(key, SortType)]
+        if all(sort.cls in sizes for sort in sorts) and (key := missing_key(table, sizes)):
+            given = dict.fromkeys(f"{sort_option(sort.name)}={sizes[sort.cls]}" for sort in sorts)
+            found = f"{short_path(str(table.place))}: {table.name} has no entry for {key}"
+            raise ScopeError(f"{found}; add one, or choose a smaller scope than {', '.join(given)}")
+
+
 def _check_quorum_sorts(protocol: Protocol) -> None:
     """Raise ScopeError for a quorum system that would be ignored, because no sort has its name."""
     sorts = protocol.sort_names()
@@ -507,12 +513,24 @@ def _set_switches(protocol: Protocol, has_quorums: bool) -> dict[str, bool]:
     if not values:
         return values
     on = frozenset(name for name in values if values[name])
-    off = [f"{name} (--{name.replace('_', '-')} 1)" for name in values if name not in on]
     vars(protocol)["ir"] = _switched(cls, on)  # type: ignore[arg-type]  # classes are hashable
-    vars(protocol)["leaves_out"] = ", ".join(filter(None, [cls.leaves_out, *off]))
     if has_quorums and on and not tree.sorts_with_quorums(protocol.ir):
         raise ScopeError(f"with {' and '.join(sorted(on))}, {cls.ir.name} does not use a quorum system; leave out the one or the other")
     return values
+
+
+def with_variables_of(defined: tree.ProtocolIR, protocol: Protocol) -> Protocol:
+    """The same protocol, but its states also have the variables that its switches have taken out.
+
+    `defined` is an IR of its class from before that.
+    """
+    if len(protocol.ir.variables) == len(defined.variables):
+        return protocol
+    whole = copy.copy(protocol)
+    init = init_with(defined, protocol.scope.sizes)
+    vars(whole)["ir"] = replace(protocol.ir, init=init, variables=defined.variables)
+    whole._names = tuple(variable.name for variable in defined.variables)
+    return whole
 
 
 @until_read_again

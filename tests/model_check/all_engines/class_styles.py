@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import copy
+import re
 
 PASSED = "def passed(truth: bool) -> bool: return truth"
 _DECOY = "def passed(truth: bool) -> bool: return True"
@@ -25,6 +26,9 @@ class Styles:
     def apply(self, count: int) -> list[str]:
         """Apply some styles. Returns their names."""
         methods = [item for item in self.cls.body if _kind(item) in ("action", "invariant")]
+        # A decoy has other parameters, and a style may add a guard after the changes.
+        asked = re.findall(r"enabled\(\w+\.(\w+)", ast.unparse(self.tree))
+        methods = [method for method in methods if method.name not in asked]
         self.chance.shuffle(methods)
         names = sorted(self.chance.sample(STYLES, min(count, len(methods))), key=STYLES.index)
         for name, method in zip(names, methods, strict=False):
@@ -72,7 +76,10 @@ class Styles:
 
     def two_mixins(self, method):
         self._put(method, [])
-        self.above += [self._class("Wins", [self._undecorated(method)]), self._class("Loses", self._decoy(method))]
+        self.above += [
+            self._class("Loses", self._decoy(method)),
+            self._class("Wins(Loses)", [self._undecorated(method)]),
+        ]
         self.cls.bases[:0] = [ast.Name("Wins"), ast.Name("Loses")]
 
     def assigned_in_class(self, method):
@@ -125,7 +132,12 @@ class Styles:
         longer = self._undecorated(method)
         if _kind(method) == "action":
             longer.body = _lines(f"super().{method.name}({', '.join(a.arg for a in method.args.args[1:])})")
-        self.below += [self._class("Longer", [longer]), *_lines("class P(Longer, P): pass")]
+        # Only a variant's mixin may replace a property.
+        variant = "" if _kind(method) == "action" else ", variant=True"
+        self.below += [
+            self._class("Longer", [longer]),
+            *_lines(f"class P(Longer, P{variant}): pass"),
+        ]
 
 
 STYLES = [name for name in vars(Styles) if not name.startswith("_") and name != "apply"]
