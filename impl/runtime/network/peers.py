@@ -191,7 +191,7 @@ class Peers:
                     self.send(peer, self._admission.greeting(peer))  # it may have changed since
                     self._note(peer, link, "", logging.INFO)
                     self._handlers.connected(peer)
-                    await link.connection.serve(_refuse)
+                    await link.connection.serve(self._handle_answer)
             except OSError as error:
                 level = logging.WARNING if isinstance(error, BadPeer) else logging.INFO
                 self._note(peer, link, str(error) or "no answer in time", level)
@@ -201,6 +201,11 @@ class Peers:
                 async with asyncio.timeout(self._dialing.pause):
                     await link.retry.wait()
         del self._links[peer]
+
+    def _handle_answer(self, frame: Frame) -> None:
+        if type(frame) is not Greeting:
+            raise BadPeer(f"unexpected frame {type(frame).__name__}")
+        self._admission.admit(frame)
 
     async def _keep_pinging(self) -> None:
         """Silence is counted in pings, so a pause of this node is not held against its peers."""
@@ -251,7 +256,7 @@ class Peers:
             if greeting.for_snapshot:
                 await self._handlers.receive_snapshot(peer, connection)
             else:
-                await connection.serve(partial(self._handle, peer))
+                await connection.serve(partial(self._handle, peer, connection))
         except BadPeer as error:
             now = system().monotonic()
             if now >= self._quiet_until:  # bad bytes must not fill a disk with warnings
@@ -271,12 +276,10 @@ class Peers:
             self._replace(link, "it has started again")
         link.retry.set()
 
-    def _handle(self, peer: int, frame: Frame) -> None:
-        if type(frame) is Greeting:
-            self._admission.admit(frame)
-        else:
+    def _handle(self, peer: int, connection: Connection, frame: Frame) -> None:
+        if type(frame) is not Greeting:
             self._handlers.receive(peer, frame)
-
-
-def _refuse(frame: Frame) -> None:
-    raise BadPeer(f"unexpected frame {type(frame).__name__}")
+            return
+        self._admission.admit(frame)
+        if frame.roster.moves:  # it may wait for this, at an address that this node does not know
+            connection.send(self._admission.greeting(peer))

@@ -205,7 +205,7 @@ async def test_a_majority_can_move(virtual):
     with pytest.raises(ValueError, match="never a member"):
         await virtual[2].move_member(9, "node-9:7000")
     for n in (2, 3):
-        await virtual[n].move_member(n, f"node-{n}:7100")
+        await virtual[3].move_member(n, f"node-{n}:7100")  # at first, nobody can dial the caller
     assert [await virtual[n].submit(n) for n in (1, 2, 3)] == [1, 2, 3]
 
 
