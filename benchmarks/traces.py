@@ -18,6 +18,8 @@ from typing import Any
 
 ROOT = Path(__file__).parents[1]
 ETCD = ROOT / "tests/data/etcd/rejectconf+learner-9100273.ndjson.gz"
+_REJECTED = '{"nid":"6","action":"RemoveServer"}'
+_AS_LEARNER = '{"nid":"9","action":"AddLearner"}'
 _TIMED = """
 import pathlib, sys, time
 from model_check.traces.validate import check_trace
@@ -49,6 +51,11 @@ def refusing(lines: list[str], event: str, falsify: Callable[[Any], object], fol
     return seconds(ROOT, invalid, "invalid") / seconds(ROOT, valid)
 
 
+def promote(line: Any) -> None:
+    """Let a line propose a voter in place of a learner."""
+    line["event"]["prop"]["cc"]["changes"][0]["action"] = "AddNewServer"
+
+
 def print_refusals(own: Path) -> None:
     """Print how much longer it takes to refuse a trace, by the kind of the wrong field."""
     etcd = gzip.decompress(ETCD.read_bytes()).decode().splitlines()
@@ -67,6 +74,12 @@ def print_refusals(own: Path) -> None:
             etcd,
             "ApplyConfChange",
             lambda line: line["event"]["prop"]["cc"]["newconf"].pop(),
+        ),
+        "etcd's format, a wrong proposal of members": (etcd, "AddLearner", promote),
+        "etcd's format, the same after a rejected proposal of that learner": (
+            [line.replace(_REJECTED, _AS_LEARNER) for line in etcd],
+            "AddLearner",
+            promote,
         ),
     }
     for name, row in rows.items():

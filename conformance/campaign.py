@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -21,9 +21,11 @@ from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
 from conformance.own_raft.runs import runs_of
 from conformance.paxos.scenarios import RUNS as PAXOS
 from conformance.raft.scenarios import RUNS as RAFT
-from model_check.behaviour.gate import Grounds, objection
-from model_check.behaviour.progress import doing
-from model_check.behaviour.wording import listed
+from model_check.behaviour.caveats import Caveat, naming, not_covered, obstacle
+from model_check.behaviour.gate import Grounds, caveats_of
+from model_check.behaviour.progress import doing, verdict_is_known
+from model_check.behaviour.verdict import Judged
+from model_check.behaviour.wording import counted, listed
 from model_check.traces.monitor.rules import PROPERTIES
 from spec.language.errors import IonianError
 
@@ -43,10 +45,13 @@ SIZES = range(1, 10)
 MIX = (3, 5, 3, 1, 4, 3, 2, 5, 3, 7)
 """The numbers of nodes of successive seeds, unless one is given. Some mistakes show only in a certain size."""
 
+UNSEEN_BY_MONITOR = "not seen"
+PROOF_NOT_RUN = "proof of this spec (not run now)"
+
 
 @dataclass
-class Campaign:
-    """Runs an implementation until a run fails, and keeps the result so far."""
+class Campaign(Judged):
+    """Runs an implementation until a run fails. It is true only if all runs so far conform."""
 
     subject: Runs
     nodes: int | None = None
@@ -85,6 +90,11 @@ class Campaign:
         return sorted(name.removeprefix(FAILED) for name in self.covered if name.startswith(FAILED))
 
     @property
+    def invariant_fails(self) -> str:
+        """The words of the caveat about `invariant_failures`."""
+        return f"the invariant of `ionian prove impl {self.subject.name}` fails in a real state"
+
+    @property
     def checks_off(self) -> list[str]:
         """What the runs did not check, because of how the code is written."""
         optional = {kind: f"beliefs about {kind}" for kind in self.subject.beliefs}
@@ -111,8 +121,52 @@ class Campaign:
     @property
     def objection(self) -> str:
         """Why runs without a failure do not conform; empty if they do."""
-        judged = self.runs if self.events else 0
-        return objection(Grounds(judged=judged, unit="run", checked=(self.spec_file,), unjudged=self.covered[UNDECIDED]))
+        found = obstacle(caveats_of(self._grounds()))
+        return "" if found is None else found.statement
+
+    @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the runs could not show. A divergence stands without any."""
+        if self.failure is not None:
+            return ()
+        stopped = [Caveat("skipped", self.stopped, effect="not_green")] if self.stopped else []
+        return (*stopped, *caveats_of(self._grounds()), *self._notes(), *self._gaps())
+
+    def _grounds(self) -> Grounds:
+        return Grounds(
+            judged=self.runs if self.events else 0,
+            unit="run",
+            checked=(self.spec_file,),
+            unjudged=self.covered[UNDECIDED],
+        )
+
+    def _notes(self) -> Iterator[Caveat]:
+        subject = self.subject
+        if self.covered[MONITORED]:
+            yield from naming("never_reached", UNSEEN_BY_MONITOR, NOT_SEEN, routine=True)
+        yield from naming("assumed", self.invariant_fails, self.invariant_failures[:1])
+        if subject.proof:
+            command = f"ionian prove {subject.proof}"
+            yield Caveat("assumed", PROOF_NOT_RUN, (command,), routine=True)
+
+    def _gaps(self) -> Iterator[Caveat]:
+        subject = self.subject
+        if sizes := [str(nodes) for nodes in sorted({*MIX}) if nodes not in self.sizes]:
+            yield from not_covered("skipped", f"{', '.join(sizes)} nodes")
+        if never := [name for name, times in self.step_kinds.items() if not times]:
+            steps = "steps" if never[1:] else "step"
+            yield from not_covered("never_reached", f"the spec's {steps} {', '.join(never)}")
+        if undecided := self.covered[UNDECIDED]:
+            runs = counted(undecided, "run")
+            yield from not_covered("skipped", f"progress in {runs} with too many messages")
+        yield from not_covered("switched_off", *self.checks_off)
+        if subject.draw_features:
+            yield from not_covered("skipped", "clocks beyond max_drift", "lost disks")
+        if subject.make_node:
+            yield from not_covered("skipped", "reads", "crashes within a write")
+        if not subject.proof:
+            yield from not_covered("skipped", "a proof of this spec")
+        yield from not_covered("skipped", "malformed messages", "real networks, disks and threads")
 
     def go(self, seeds: Iterable[int]) -> None:
         """Run the seeds in order, up to the first failure or until interrupted."""
@@ -131,6 +185,7 @@ class Campaign:
                     self.progress(self)
                 if outcome.failure is not None:
                     self.failure = outcome.failure
+                    verdict_is_known("diverges", f"{self.subject.place} (seed {seed})")
                     with doing("the run diverges; looking for a shorter one"):
                         self.failure = shorten(outcome.failure, self.subject)
                     return
@@ -152,6 +207,7 @@ class Campaign:
             "steps": self.steps,
             "situations": self.situations,
             "kinds_of_steps": self.step_kinds,
+            "caveats": [caveat.to_json() for caveat in self.caveats],
             "seconds": round(self.seconds, 3),
         }
         if self.covered[MONITORED]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import sys
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack
 from dataclasses import asdict
 from pathlib import Path
@@ -20,18 +20,25 @@ from conformance.against.reach import Gap, Reach, reach_of
 from conformance.against.revision import read_revision, read_working_tree
 from conformance.against.statements import Version, module_of
 from conformance.against.twins import OldCode
-from conformance.campaign import Campaign
+from conformance.campaign import PROOF_NOT_RUN, UNSEEN_BY_MONITOR, Campaign
 from conformance.code_proofs import PROVABLE
-from model_check.behaviour.progress import doing
+from model_check.behaviour.caveats import Caveat, naming, not_covered, obstacle
+from model_check.behaviour.progress import doing, verdict_is_known
+from model_check.behaviour.verdict import Judged
 from model_check.behaviour.wording import counted
 from spec.language import IonianError
 
 PROOF_NODES = 3
 """The proof has this many nodes, unless the runs have fewer. Its paths multiply with each node."""
 
+LEFT_OUT_OF_PROOF = "the proof leaves out"
+OTHER_FILES = "not covered: changes in"
 
-class Refactor:
-    """The check of one change. Raises IonianError if there is nothing to compare with.
+
+class Refactor(Judged):
+    """The check of one change. It is true only if the change conforms.
+
+    Raises IonianError if there is nothing to compare with.
 
     Args:
         campaign: The runs, before the first one.
@@ -122,6 +129,8 @@ class Refactor:
         finally:
             campaign.subject = plain
         if self.behaviour.examples and not campaign.stopped:
+            if self.must_be_same and campaign.failure is None:
+                verdict_is_known("differs", f"{plain.place} from {self.revision}")
             with doing("the old code behaves differently; looking for a shorter run"):
                 self.behaviour.shorten_example(plain)
 
@@ -176,15 +185,61 @@ class Refactor:
     @property
     def objection(self) -> str:
         """Why a check without a failure is not green; empty if it is."""
-        if self.campaign.stopped or self.campaign.objection:
-            return self.campaign.stopped or self.campaign.objection
-        if self.proof.status in (Status.OPEN, Status.STOPPED):
-            return "the proof is not complete"
-        if self.counted_gaps:
-            return f"no run or proof reached {counted(len(self.counted_gaps), 'changed line')}"
-        if self.must_be_same and self.behaviour.obstacles:
-            return f"{counted(self.behaviour.obstacles.total(), 'run')} could not be compared"
-        return ""
+        found = obstacle(self.caveats)
+        return "" if found is None else found.statement
+
+    @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the runs, the proof and the comparison could not show."""
+        of_runs = self.campaign.caveats
+        obstacles = [caveat for caveat in of_runs if caveat.effect == "not_green"]
+        # The lines on the monitor and on the spec's proof say nothing of a change.
+        needless = [UNSEEN_BY_MONITOR, PROOF_NOT_RUN]
+        if self.proof.status in (Status.NOT_APPLICABLE, Status.OPEN, Status.REFUTED):
+            needless.append(self.campaign.invariant_fails)  # the proof itself names the cause
+        notes = [c for c in of_runs if c not in obstacles and c.what not in needless]
+        return (
+            *obstacles,
+            *self._caveats_of_proof(),
+            *self._caveats_of_reach(),
+            *self._caveats_of_comparison(),
+            *notes,
+        )
+
+    def _caveats_of_proof(self) -> Iterator[Caveat]:
+        match self.proof.status:
+            case Status.OPEN | Status.STOPPED:
+                yield Caveat("skipped", "the proof is not complete", effect="not_green")
+            case Status.PROVED:
+                yield from naming("skipped", LEFT_OUT_OF_PROOF, self.proof.leaves_out, routine=True)
+            case Status.NOT_APPLICABLE:
+                yield Caveat("skipped", "the proof does not apply to this code")
+            case Status.MISSING:
+                place = self.campaign.subject.place
+                yield Caveat("skipped", f"{place} has no proof of its code", routine=True)
+            case Status.NOT_NEEDED:
+                yield Caveat("skipped", "the proof of the code was not repeated", routine=True)
+
+    def _caveats_of_reach(self) -> Iterator[Caveat]:
+        if self.campaign.failure is not None:
+            return  # the runs have ended early
+        if gaps := self.counted_gaps:
+            what = f"no run or proof reached {counted(len(gaps), 'changed line')}"
+            yield Caveat("never_reached", what, effect="not_green")
+        for reason in sorted({gap.exemption for gap in self.reach.gaps if gap.exemption}):
+            places = (f"{g.file}:{g.line}" for g in self.reach.gaps if g.exemption == reason)
+            what = f"not reached, but only for {reason}"
+            yield from naming("never_reached", what, dict.fromkeys(places))
+
+    def _caveats_of_comparison(self) -> Iterator[Caveat]:
+        if runs := self.behaviour.obstacles.total():
+            what = f"{counted(runs, 'run')} could not be compared"
+            yield Caveat("skipped", what, effect="not_green" if self.must_be_same else "note")
+        if self.campaign.failure is not None:
+            return
+        if self.changes.removed and not self.is_same:
+            yield from not_covered("skipped", "whether removed lines had run")
+        yield from naming("skipped", OTHER_FILES, self.other_files)
 
     def to_json(self) -> dict[str, object]:
         """The result of the plain command, with this verdict and the key `against`."""
@@ -215,4 +270,5 @@ class Refactor:
             "seconds": round(self.seconds, 3),
         }
         found = self.campaign.to_json() | {"verdict": self.verdict, "against": against}
+        found["caveats"] = [caveat.to_json() for caveat in self.caveats]
         return found | ({"objection": self.objection} if self.verdict == "inconclusive" else {})

@@ -70,7 +70,8 @@ def break_rules(
     removals = Removals(protocol, chosen)
     with suppress(KeyboardInterrupt):  # between two searches
         for experiment in chosen:
-            with live_progress(console(stderr=True)) as progress:
+            # For a list of rules, the violation of one search is not the verdict.
+            with live_progress(console(stderr=True), with_verdict=bool(rules)) as progress:
                 removal = run_experiment(protocol, experiment, workers, progress, engine)
                 removals.add(removal, workers, engine, progress)
             if removals.violated is not None:

@@ -20,6 +20,7 @@ from model_check.behaviour import itf
 from model_check.behaviour.edge import blaming_set_order
 from model_check.behaviour.inputs.file import read_text
 from model_check.behaviour.interrupts import report
+from model_check.behaviour.progress import live_line, verdict_is_known
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.trace import Origin, Trace, first_wrong_step, scope_option, spec_reference
 from model_check.behaviour.verdict import EXIT_STATUS, EngineResult, as_json
@@ -213,7 +214,12 @@ class Output:
 
     def finish(self, protocol: Protocol, result: EngineResult, print_report: Callable[..., None], next_step: str = "") -> int:
         """Write the files, print the report, and return the exit status. `next_step` is printed if there is no counterexample."""
-        write_counterexample(self.itf_file, self.html_file, protocol, result.trace)
+        if result.trace is None or self.html_file is None:
+            write_counterexample(self.itf_file, self.html_file, protocol, result.trace)
+        else:
+            with live_line(console(stderr=True), f"writing {self.html_file}"):
+                verdict_is_known(result.verdict, result.property)
+                write_counterexample(self.itf_file, self.html_file, protocol, result.trace)
         write_json(self.json_file, as_json(result))
         print_report(console(), result, full=self.full, stats=self.stats)
         print_next(console(), next_step if result.trace is None else after_counterexample(self.html_file))

@@ -69,7 +69,12 @@ class ProveCommand(click.Command):
 @output_option("--graph", "graph_file", help_text="Draw the graph of lemmas: .svg.")
 @click.option("--suggest", "suggesting", is_flag=True, help="Search for the missing lemmas, print them, and prove the spec with them.")
 @click.option("--candidates", metavar="FILE", help="With --suggest: also try the lemmas of path/to/file.py:ClassName, a class that extends SPEC's.")
-@click.option("--max-time", type=click.FloatRange(min=0, min_open=True), metavar="SECONDS", help="With --suggest: end the search then (default: 300).")
+@click.option(
+    "--max-time",
+    type=click.FloatRange(min=0, min_open=True),
+    metavar="SECONDS",
+    help="With --suggest: the time for the search and its last proof (default: 360).",
+)
 @json_option
 @resume_option
 @smt_option

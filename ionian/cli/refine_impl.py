@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 
@@ -11,18 +12,25 @@ from click.core import ParameterSource
 from rich.console import Console
 from rich.text import Text
 
-from conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS, Campaign, find_implementation
+from conformance.campaign import (
+    IMPLEMENTATIONS,
+    SEEDS,
+    UNSEEN_BY_MONITOR,
+    Campaign,
+    find_implementation,
+)
 from conformance.judging.progress import Stuck
-from conformance.judging.safety import MONITORED, NOT_SEEN
 from conformance.judging.sampling import HELD
 from conformance.judging.violation import BrokenDuty, RefinementViolation
-from conformance.making.runs import GUIDED, ROUTED, SCRIPTED, UNDECIDED
+from conformance.making.runs import GUIDED, ROUTED, SCRIPTED
 from ionian.cli.common import stats_option
 from ionian.cli.files import result_options, write_json
+from ionian.report.caveats import uncovered
 from ionian.report.check import console, put, verdict_line
 from ionian.report.conformance import print_failure, recording_of
 from ionian.report.page import write_recording
 from ionian.report.recording import Recording
+from model_check.behaviour.caveats import NOT_COVERED, Caveat
 from model_check.behaviour.files import write_file
 from model_check.behaviour.progress import live
 from model_check.behaviour.verdict import EXIT_STATUS
@@ -102,12 +110,12 @@ def refine_impl(
     else:
         with live(console(stderr=True), partial(_progress, seeds)) as campaign.progress:
             campaign.go(chosen)
-    result = refactor or campaign
+    result = campaign if refactor is None else refactor
     write_json(json_file, result.to_json())
     _write_run(itf_file, html_file, campaign)
     out = console()
     if refactor is not None:
-        print_refactor(out, refactor, Context(_command(campaign), _gaps(campaign), _fault(campaign)), full=full)
+        print_refactor(out, refactor, Context(_command(campaign), _fault(campaign)), full=full)
     elif campaign.failure is not None:
         _print_divergence(out, campaign, full)
     else:
@@ -140,35 +148,22 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         put(out, f"rarest situations: {', '.join(f'{_words(name)} {times}' for name, times in rarest)}", 2)
     if kinds := [f"{number(campaign.covered[kind])} {kind}" for kind in (SCRIPTED, GUIDED, ROUTED) if campaign.covered[kind]]:
         put(out, f"including {listed(kinds)}", 2)
-    if campaign.covered[MONITORED]:
-        put(out, f"monitor: all states are safe; not seen: {', '.join(NOT_SEEN)}", 2)
-    for failure in campaign.invariant_failures[:1]:
-        put(out, f"note: {_invariant(campaign)} fails in a real state: {failure}", 2)
-    if campaign.subject.proof:
-        put(out, f"proof of this spec (not run now): ionian prove {campaign.subject.proof}", 0)
-    put(out, f"not covered: {'; '.join(_gaps(campaign))}", 0)
+    _print_caveats(out, campaign.caveats)
     put(out, f"next: {_command(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}", 0)
 
 
-def _invariant(campaign: Campaign) -> str:
-    return f"the invariant of `ionian prove impl {campaign.subject.name}`"
-
-
-def _gaps(campaign: Campaign) -> list[str]:
-    """What the runs could not show."""
-    never = [name for name, times in campaign.step_kinds.items() if not times]
-    sizes = [str(nodes) for nodes in sorted({*MIX}) if nodes not in campaign.sizes]
-    return [
-        *([f"{', '.join(sizes)} nodes"] if sizes else []),
-        *([f"the spec's step{'s' if len(never) > 1 else ''} {', '.join(never)}"] if never else []),
-        *([f"progress in {counted(undecided, 'run')} with too many messages"] if (undecided := campaign.covered[UNDECIDED]) else []),
-        *campaign.checks_off,
-        *(["clocks beyond max_drift", "lost disks"] if campaign.subject.draw_features else []),
-        *(["reads", "crashes within a write"] if campaign.subject.make_node else []),
-        *([] if campaign.subject.proof else ["a proof of this spec"]),
-        "malformed messages",
-        "real networks, disks and threads",
-    ]
+def _print_caveats(out: Console, caveats: Sequence[Caveat]) -> None:
+    """Print the caveats that the verdict's own line does not name."""
+    for caveat in caveats:
+        if caveat.effect == "not_green" or caveat.what == NOT_COVERED:
+            continue
+        if caveat.what == UNSEEN_BY_MONITOR:
+            put(out, f"monitor: all states are safe; {caveat}", 2)
+        elif caveat.routine:
+            put(out, str(caveat), 0)
+        else:
+            put(out, f"note: {caveat}", 2)
+    put(out, f"{NOT_COVERED}: {'; '.join(uncovered(caveats))}", 0)
 
 
 def _print_counts(out: Console, campaign: Campaign) -> None:
@@ -176,7 +171,8 @@ def _print_counts(out: Console, campaign: Campaign) -> None:
     rate = f", {number(round(campaign.events / campaign.seconds))} events/s" if campaign.seconds else ""
     put(out, f"{counted(campaign.events, 'event')} of the implementation, {counted(campaign.steps, 'step')} of the spec{rate}", 0)
     if held := campaign.covered[HELD]:
-        put(out, f"{_invariant(campaign)} held in {counted(held, 'sampled run')}", 0)
+        invariant = f"the invariant of `ionian prove impl {campaign.subject.name}`"
+        put(out, f"{invariant} held in {counted(held, 'sampled run')}", 0)
     for head, counts in (("situations", campaign.situations), ("steps of the spec", campaign.step_kinds)):
         if counts:
             put(out, f"{head}: {', '.join(f'{_words(name)} {number(times)}' for name, times in counts.items())}", 0)

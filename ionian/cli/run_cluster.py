@@ -29,13 +29,16 @@ from impl.simulation.simulation import Simulation
 from impl.simulation.workload import READS, Workload
 from ionian.cli.files import output_option, write_json
 from ionian.cli.run_real import run_real
+from ionian.report.caveats import uncovered
 from ionian.report.check import console, put, verdict_line
+from ionian.report.files import print_caveats_of_runs
 from ionian.report.histories import print_result
+from model_check.behaviour.caveats import NOT_COVERED, Caveat, not_covered
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.files import write_file
 from model_check.behaviour.itf import Json
 from model_check.behaviour.progress import live
-from model_check.behaviour.verdict import EXIT_STATUS
+from model_check.behaviour.verdict import EXIT_STATUS, Judged
 from model_check.behaviour.wording import counted, number
 from model_check.histories import MODELS, History, Operation, Result, check_history
 
@@ -55,8 +58,8 @@ _OUTCOMES = {"ok": "answered", "fail": "refused", "unknown": "without an answer"
 
 
 @dataclass
-class Run:
-    """A simulated run and its result.
+class Run(Judged):
+    """A simulated run and its result. It is true only with exit status 0.
 
     Attributes:
         simulation: The cluster and its clients, at the end.
@@ -75,9 +78,26 @@ class Run:
     change_completed: bool = True
 
     @property
+    def verdict(self) -> str:
+        """`diverges` for a fault of the cluster itself, else the verdict on the history."""
+        if self.result is None or self.simulation.refused:
+            return "diverges"
+        if self.unserved_from is not None and self.result.verdict != "not_linearizable":
+            return "diverges"
+        return self.result.verdict
+
+    @property
     def status(self) -> int:
         """The exit status."""
-        return 1 if self.result is None or self.simulation.refused or self.unserved_from is not None else EXIT_STATUS[self.result.verdict]
+        return EXIT_STATUS[self.verdict]
+
+    @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """Those of the history, and what a green run leaves out."""
+        if self.result is None or self.verdict == "diverges":
+            return ()
+        beyond = not_covered("skipped", "other seeds") if self else ()
+        return (*self.result.caveats, *beyond)
 
     @property
     def has_leases(self) -> bool:
@@ -91,18 +111,21 @@ class Run:
 
     def to_json(self) -> Json:
         """The run as `--json` writes it."""
+        judged = {"verdict": self.verdict, "caveats": [caveat.to_json() for caveat in self.caveats]}
         if self.result is None:
-            return {"seed": self.simulation.seed, "verdict": "diverges", "error": f"{type(self.error).__name__}: {self.error}"}
+            error = f"{type(self.error).__name__}: {self.error}"
+            return {"seed": self.simulation.seed, **judged, "error": error}
         stuck = "clients are not served" if self.change_completed else "a change of members does not end"
         return {
             "seed": self.simulation.seed,
             **self.result.to_json(),
+            **judged,
             "events": self.simulation.events,
             "refused": len(self.simulation.refused),
             "changes_of_members": self.simulation.operator.completed,
             "leases": self.has_leases,
             "operations": {name: self.outcomes[name] for name in _OUTCOMES.values()},
-            **({} if self.unserved_from is None else {"verdict": "diverges", "error": stuck}),
+            **({} if self.unserved_from is None else {"error": stuck}),
         }
 
 
@@ -344,7 +367,9 @@ def _print(out: Console, done: Sequence[Run], full: bool, next_command: str) -> 
             leases = counted(sum(run.has_leases for run in done), "run")
             put(out, f"{changes} of members; {leases} with leases and drifting clocks", 2)
         put(out, _operations(done), 0)
-    out.print(f"{'' if last.status else 'not covered: other seeds; '}next: {next_command}", soft_wrap=True)
+        print_caveats_of_runs(out, [run.caveats for run in done])
+    beyond = f"{NOT_COVERED}: {', '.join(uncovered(last.caveats))}; " if last else ""
+    out.print(f"{beyond}next: {next_command}", soft_wrap=True)
 
 
 def _operations(runs: Sequence[Run]) -> str:

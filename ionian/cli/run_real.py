@@ -21,17 +21,21 @@ from impl.runtime.testing.real_run import Outcome
 from impl.runtime.testing.virtual import run as virtual_run
 from impl.simulation.history import to_text
 from ionian.cli.files import write_json
+from ionian.report.caveats import uncovered
 from ionian.report.check import console, put, verdict_line
+from ionian.report.files import print_caveats_of_runs
 from ionian.report.histories import print_result
 from ionian.report.traces import print_trace_result
 from model_check import histories
+from model_check.behaviour.caveats import NOT_COVERED, Caveat, not_covered
 from model_check.behaviour.files import write_file
 from model_check.behaviour.itf import Json
 from model_check.behaviour.progress import live
-from model_check.behaviour.verdict import EXIT_STATUS
+from model_check.behaviour.verdict import EXIT_STATUS, Judged
 from model_check.behaviour.wording import counted, number
 from model_check.traces.ionian.merge import merge
 from model_check.traces.validate import check_trace
+from model_check.traces.verdict import CLIENTS_NOT_CHECKED
 from model_check.traces.verdict import Result as TraceResult
 
 Plan: TypeAlias = real_run.Plan | virtual_run.Plan
@@ -41,17 +45,26 @@ _HISTORY = "history.ndjson"
 _TRACE = "trace.ndjson"
 _SEARCH_SECONDS = 600
 _OUTCOMES = {"ok": "answered", "fail": "refused", "unknown": "without an answer"}
+_BEYOND_REAL = not_covered("skipped", "power loss (a kill loses no unsynced data)", "other timings")
+_BEYOND_VIRTUAL = not_covered(
+    "skipped", "TLS", "races between threads", "the time that computing takes"
+)
+_UNJUDGED = Caveat("skipped", "the run left no history or no trace to check", effect="not_green")
 
 
 @dataclass
-class _Run:
+class _Run(Judged):
     """A run, and the results of its judges. A run without any operation has none."""
 
-    seed: int
+    plan: Plan
     root: Path
     outcome: Outcome
     history: histories.Result | None = None
     trace: TraceResult | None = None
+
+    @property
+    def seed(self) -> int:
+        return self.plan.seed
 
     @property
     def findings(self) -> list[str]:
@@ -66,10 +79,22 @@ class _Run:
         verdicts = (self.history.verdict, self.trace.verdict)
         return min(verdicts, key=lambda verdict: (1, 3, 0).index(EXIT_STATUS[verdict]))
 
+    @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        if self.findings:
+            return ()
+        if self.history is None or self.trace is None:
+            return (_UNJUDGED,)
+        # The history shows what the clients have read.
+        of_trace = (caveat for caveat in self.trace.caveats if caveat != CLIENTS_NOT_CHECKED)
+        beyond = _BEYOND_REAL if isinstance(self.plan, real_run.Plan) else _BEYOND_VIRTUAL
+        return (*self.history.caveats, *of_trace, *(beyond if self else ()))
+
     def to_json(self) -> Json:
         return {
             "seed": self.seed,
             "verdict": self.verdict,
+            "caveats": [caveat.to_json() for caveat in self.caveats],
             "findings": list(self.findings),
             "history": None if self.history is None else self.history.verdict,
             "trace": None if self.trace is None else self.trace.verdict,
@@ -95,11 +120,11 @@ def run_real(
             try:
                 done.append(_run(replace(plan, seed=seed), root, progress))
             except KeyboardInterrupt:
-                done.append(_Run(seed, root, Outcome()))
+                done.append(_Run(replace(plan, seed=seed), root, Outcome()))
             for name, file in ((_HISTORY, history_file), (_TRACE, trace_file)):
                 if file is not None and (root / name).exists():
                     write_file(file, (root / name).read_text(encoding="utf-8"))
-            if EXIT_STATUS[done[-1].verdict]:
+            if not done[-1]:
                 break
             shutil.rmtree(root)
             done[-1].outcome.story.clear()
@@ -129,9 +154,11 @@ def _run(plan: Plan, root: Path, progress: Callable[[str], object]) -> _Run:
         progress(f"seed {plan.seed}: {faults}, {counted(outcome.kills, 'kill')}")
 
     if isinstance(plan, virtual_run.Plan):
-        run = _Run(plan.seed, root, _simulate(plan, root))
+        outcome = _simulate(plan, root)
     else:
-        run = _Run(plan.seed, root, asyncio.run(real_run.run(plan, root, show)))
+        running = real_run.run(plan, root, show)
+        outcome = asyncio.run(running)
+    run = _Run(plan, root, outcome)
     files = [file for file in sorted(root.glob("traces/*")) if file.stat().st_size]
     if not run.outcome.history or not files:
         return run
@@ -168,10 +195,8 @@ def _print_success(out: Console, plan: Plan, done: Sequence[_Run]) -> None:
     put(out, f"client operations: {', '.join(outcomes)}", 0)
     events = sum(run.trace.valid_events for run in done if run.trace is not None)
     put(out, f"trace: {counted(events, 'event')} match the spec", 0)
-    if is_real:
-        put(out, "not covered: power loss (a kill loses no unsynced data), other timings", 0)
-    else:
-        put(out, "not covered: TLS, races between threads, the time that computing takes", 0)
+    print_caveats_of_runs(out, [run.caveats for run in done])
+    put(out, f"{NOT_COVERED}: {', '.join(uncovered(done[-1].caveats))}", 0)
 
 
 def _subject(plan: Plan) -> str:

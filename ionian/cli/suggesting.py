@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+import time
+from contextlib import suppress
+
 from ionian.report.check import console
+from model_check.behaviour.deadline import TimeIsUpError, deadline
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS
@@ -20,17 +24,21 @@ def suggest_lemmas(
     from model_check.infer.inference import MAX_SECONDS, infer, is_searchable  # noqa: PLC0415  # slow to load
     from model_check.prove.houdini import suggest  # noqa: PLC0415  # slow to load
 
+    end = time.monotonic() + (max_time or MAX_SECONDS)
     protocol = find_proof(spec)
     guesses = None if candidates is None else find_protocol(candidates)
     can_search = is_searchable(protocol)
     if guesses is not None or not can_search:
-        with live_line(console(stderr=True), "trying the candidates"):
+        suggestion = None
+        trying = live_line(console(stderr=True), "trying the candidates")
+        # If the time is up, the search below says so.
+        with trying, suppress(TimeIsUpError), deadline(end - time.monotonic()):
             suggestion = suggest(protocol, guesses, limits=limits)
-        if suggestion.verdict != "not_proved" or not can_search:
+        if suggestion is not None and (suggestion.verdict != "not_proved" or not can_search):
             print_suggestion(console(), suggestion)
             return EXIT_STATUS[suggestion.verdict]
     with live_line(console(stderr=True), "looking for lemmas") as show:
-        seconds = max_time or MAX_SECONDS
+        seconds = end - time.monotonic()
         found = infer(protocol, guesses, limits=limits, max_seconds=seconds, progress=show)
     print_inference(console(), found, stats)
     return EXIT_STATUS[found.verdict]

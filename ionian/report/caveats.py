@@ -21,6 +21,11 @@ def meaning(found: str, caveats: Iterable[Caveat], joint: str = "; ") -> str:
     return found + (joint + "; ".join(others) if others else "")
 
 
+def uncovered(caveats: Iterable[Caveat]) -> list[str]:
+    """All that is not covered, for a report that joins it in its own way."""
+    return [name for caveat in caveats if caveat.what == NOT_COVERED for name in caveat.names]
+
+
 def routine_lines(caveats: Iterable[Caveat]) -> list[str]:
     """One line for each routine caveat. All that is not covered shares the last line."""
     routine = [caveat for caveat in caveats if caveat.routine]

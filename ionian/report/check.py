@@ -45,9 +45,11 @@ def console(file: IO[str] | None = None, *, stderr: bool = False) -> Console:
     return TextConsole(file=file, stderr=stderr, highlight=False, markup=False, emoji=False, soft_wrap=False)
 
 
-def live_progress(out: Console) -> AbstractContextManager[Callable[[Progress], None]]:
-    """Show the progress of a search while the body runs."""
-    return live(out, progress_line)
+def live_progress(
+    out: Console, *, with_verdict: bool = True
+) -> AbstractContextManager[Callable[[Progress], None]]:
+    """Show the progress of a search while the body runs, and a verdict whose report is slow."""
+    return live(out, progress_line, with_verdict=with_verdict)
 
 
 def progress_line(now: Progress) -> Text:

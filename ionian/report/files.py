@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from rich.console import Console
 
 from ionian.report.check import put
-from model_check.behaviour.caveats import Caveat
+from model_check.behaviour.caveats import NOT_COVERED, Caveat
 
 
 def labelled(caveat: Caveat) -> str:
@@ -19,3 +19,9 @@ def print_file_caveats(out: Console, caveats: Iterable[Caveat]) -> None:
     """Print each caveat in a line of its own."""
     for caveat in caveats:
         put(out, labelled(caveat), 0)
+
+
+def print_caveats_of_runs(out: Console, runs: Sequence[Sequence[Caveat]]) -> None:
+    """Print each caveat of some green runs once, except for the line on what is not covered."""
+    found = dict.fromkeys(caveat for caveats in runs for caveat in caveats)
+    print_file_caveats(out, (caveat for caveat in found if caveat.what != NOT_COVERED))

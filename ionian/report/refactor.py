@@ -15,8 +15,9 @@ from rich.text import Text
 from conformance.against.behaviour import Example
 from conformance.against.proof import Proof, Status
 from conformance.against.reach import Gap
-from conformance.against.refactor import PROOF_NODES, Refactor
+from conformance.against.refactor import LEFT_OUT_OF_PROOF, OTHER_FILES, PROOF_NODES, Refactor
 from conformance.campaign import Campaign
+from ionian.report.caveats import uncovered
 from ionian.report.check import console, put, verdict_line
 from ionian.report.code_proof import line_ranges
 from ionian.report.conformance import SCREEN, describe_setting, print_failure
@@ -35,7 +36,6 @@ class Context:
 
     command: str
     """The plain command, without seeds."""
-    not_covered: Sequence[str]
     divergence: str
     """What is wrong with the run that fails; empty if none does."""
 
@@ -84,7 +84,7 @@ class _Report:
 
     def __init__(self, refactor: Refactor, context: Context, room: int | None) -> None:
         self._refactor, self._context, self._room = refactor, context, room
-        self._campaign = refactor.campaign
+        self._campaign, self._caveats = refactor.campaign, refactor.caveats
         self._is_brief = room is not None and self._campaign.failure is not None
         """A run that diverges needs most of the screen."""
 
@@ -107,6 +107,9 @@ class _Report:
         out.print(verdict_line(self._refactor.verdict, self._conclusion()))
         if command := self._next():
             out.print(f"next: {command}", soft_wrap=True)
+
+    def _names(self, what: str) -> list[str]:
+        return [name for caveat in self._caveats if caveat.what == what for name in caveat.names]
 
     def _print_detail(self, out: Console, text: str) -> None:
         """If the screen is short of room, a long text is cut."""
@@ -168,12 +171,12 @@ class _Report:
             case Status.STOPPED:
                 yield f"stopped after {counted(proof.proved, 'obligation')}"
             case Status.PROVED if self._is_brief:
-                left_out = listed(abridged(proof.leaves_out, 1))
+                left_out = listed(abridged(self._names(LEFT_OUT_OF_PROOF), 1))
                 yield f"proved for {counted(proof.nodes, 'node')}, but it leaves out {left_out}"
             case Status.PROVED:
                 yield f"proved for {counted(proof.nodes, 'node')}: {obligations}"
                 yield _repeated(proof.obligations, proof.reused)
-                yield f"it leaves out {', '.join(proof.leaves_out)}"
+                yield f"it leaves out {', '.join(self._names(LEFT_OUT_OF_PROOF))}"
             case Status.REFUTED:
                 assert proof.refutation is not None
                 yield f"refuted at {proof.refutation.call}"
@@ -197,6 +200,9 @@ class _Report:
         else:
             match = "matches" if campaign.runs == 1 else "match"
             yield f"{runs} {match} {campaign.spec_file}, {counted(campaign.events, 'event')}"
+        for caveat in self._caveats:
+            if caveat.kind == "assumed":
+                yield f"note: {caveat}"
 
     # --- Reach
 
@@ -255,12 +261,9 @@ class _Report:
     # --- The end
 
     def _not_covered(self) -> Iterator[str]:
-        refactor = self._refactor
-        if refactor.changes.removed and not refactor.is_same:
-            yield "whether removed lines had run"
-        if others := refactor.other_files:
+        if others := self._names(OTHER_FILES):
             yield f"changes in {listed(others if self._room is None else abridged(others, 1))}"
-        yield from self._context.not_covered
+        yield from uncovered(self._caveats)
 
     def _conclusion(self) -> str:
         refactor, place = self._refactor, self._campaign.subject.place

@@ -65,6 +65,11 @@ def naming(
     return (Caveat(kind, what, listed, fix, effect, routine),) if listed else ()
 
 
+def not_covered(kind: Kind, *parts: str) -> tuple[Caveat, ...]:
+    """A routine caveat about what lies beyond a verdict, or none if there are no parts."""
+    return naming(kind, NOT_COVERED, parts, routine=True)
+
+
 def obstacle(caveats: Iterable[Caveat]) -> Caveat | None:
     """The first caveat that rules out a green verdict."""
     return next((caveat for caveat in caveats if caveat.effect == "not_green"), None)

@@ -1,6 +1,9 @@
 """Shows progress while a command runs. A terminal has one line that disappears at the end; other outputs get a line every 30 seconds.
 
 An engine names its present task with `doing`. A command uses `live` to show that task, or the engine's latest figures.
+
+An engine calls `verdict_is_known` before it explains or shortens a violation. If that work is slow,
+`live` prints the verdict beside the progress. So the report itself never depends on the timing.
 """
 
 from __future__ import annotations
@@ -9,6 +12,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, TypeVar
 
 if TYPE_CHECKING:  # only commands that show something need them
@@ -21,6 +25,8 @@ BRIEF = 0.3
 """Work that takes less than this, in seconds, is never shown."""
 BETWEEN = 30.0
 """The time between two lines if there is no terminal, in seconds."""
+BLINK = 0.5
+"""A verdict waits so many seconds for its report."""
 _REFRESH = 0.25
 
 started = time.monotonic()
@@ -28,6 +34,31 @@ started = time.monotonic()
 _tasks: list[tuple[str, float]] = []
 
 T = TypeVar("T")
+
+
+@dataclass
+class _EarlyVerdict:
+    """The verdict of the work that one `live` shows. The text is empty until it is known."""
+
+    is_wanted: bool
+    text: str = ""
+    since: float = 0.0
+
+    def print_if_due(self, out: Console) -> None:
+        if self.is_wanted and self.text and time.monotonic() - self.since >= BLINK:
+            self.is_wanted = False
+            out.print(self.text, soft_wrap=True, markup=False, highlight=False)
+
+
+_verdicts: list[_EarlyVerdict] = []
+
+
+def verdict_is_known(verdict: str, subject: str) -> None:
+    """Say that a verdict is certain, and that the remaining work only serves its report."""
+    if _verdicts and not _verdicts[-1].text:
+        early = _verdicts[-1]
+        early.since = time.monotonic()
+        early.text = f"{verdict.replace('_', ' ').upper()}  {subject}; the report follows"
 
 
 @contextmanager
@@ -43,7 +74,9 @@ def doing(task: str) -> Iterator[None]:
 
 
 @contextmanager
-def live(out: Console, shown: Callable[[T], Text], task: str = "starting") -> Iterator[Callable[[T], None]]:
+def live(
+    out: Console, shown: Callable[[T], Text], task: str = "starting", *, with_verdict: bool = True
+) -> Iterator[Callable[[T], None]]:
     """Show the progress of the body after the first second: its present task, else its latest figures, else `task`."""
     latest: list[T] = []
     outer = len(_tasks) + 1
@@ -54,14 +87,17 @@ def live(out: Console, shown: Callable[[T], Text], task: str = "starting") -> It
     def update(now: T) -> None:
         latest[:] = [now]
 
-    over = threading.Event()
-    show = threading.Thread(target=_at_terminal if out.is_terminal else _elsewhere, args=(out, line, over), daemon=True)
+    over, early = threading.Event(), _EarlyVerdict(with_verdict)
+    target = _at_terminal if out.is_terminal else _elsewhere
+    show = threading.Thread(target=target, args=(out, line, over, early), daemon=True)
     with doing(task):
         show.start()
+        _verdicts.append(early)
         try:
             yield update
         finally:
             over.set()
+            _verdicts.pop()
             show.join()
 
 
@@ -77,7 +113,9 @@ def _with_time(text: str, since: float) -> Text:
     return Text(f"{text}; {time.monotonic() - since:.0f} s so far", style="dim")
 
 
-def _at_terminal(out: Console, line: Callable[[], Text], over: threading.Event) -> None:
+def _at_terminal(
+    out: Console, line: Callable[[], Text], over: threading.Event, early: _EarlyVerdict
+) -> None:
     if over.wait(max(BRIEF, started + FIRST - time.monotonic())):
         return
     from rich.live import Live  # noqa: PLC0415  # as above
@@ -85,9 +123,16 @@ def _at_terminal(out: Console, line: Callable[[], Text], over: threading.Event) 
     # Results go to another stream, and only after the line has disappeared.
     with Live(get_renderable=line, console=out, transient=True, auto_refresh=False, redirect_stdout=False, redirect_stderr=False) as display:
         while not over.wait(_REFRESH):
+            early.print_if_due(out)
             display.refresh()
 
 
-def _elsewhere(out: Console, line: Callable[[], Text], over: threading.Event) -> None:
-    while not over.wait(BETWEEN):
-        out.print("  ".join(line().plain.splitlines()), soft_wrap=True)
+def _elsewhere(
+    out: Console, line: Callable[[], Text], over: threading.Event, early: _EarlyVerdict
+) -> None:
+    last = time.monotonic()
+    while not over.wait(min(_REFRESH, BETWEEN)):
+        early.print_if_due(out)
+        if time.monotonic() - last >= BETWEEN:
+            last = time.monotonic()
+            out.print("  ".join(line().plain.splitlines()), soft_wrap=True)

@@ -13,6 +13,7 @@ from model_check.behaviour.endless import instances
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, guarded, well_typed
 from model_check.behaviour.explain import Explanation, explain
 from model_check.behaviour.gate import Grounds, caveats_of
+from model_check.behaviour.progress import verdict_is_known
 from model_check.behaviour.spec_caveats import spec_caveats
 from model_check.behaviour.switches import refuse_switched_off, switches_off
 from model_check.behaviour.trace import Origin, Trace, short
@@ -206,7 +207,12 @@ def confirm(
     protocol: Protocol, name: str, trace: Trace, explain: Explainer = explain
 ) -> tuple[Trace, Explanation]:
     """The trace, marked with the property that its end violates, and the explanation. Raises EngineError if it is not violated."""
-    explanation = violation(protocol, name, trace, explain)
+
+    def explain_confirmed(*given: Any, **named: Any) -> Explanation:
+        verdict_is_known("violated", name)
+        return explain(*given, **named)
+
+    explanation = violation(protocol, name, trace, explain_confirmed)
     if explanation is None:
         where = f"after {len(trace.steps)} steps" if trace.loop is None else "by an endless behaviour"
         raise EngineError(f"internal error: the engine reports `{name}` violated {where}, CPython finds it true; please report it")

@@ -14,9 +14,11 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from model_check.behaviour.caveats import Caveat
+from model_check.behaviour.deadline import check_deadline
 from model_check.behaviour.evaluation import guarded, outcome
 from model_check.behaviour.explain import Explanation
 from model_check.behaviour.gate import no_step
+from model_check.behaviour.progress import verdict_is_known
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import as_json, confirm
 from model_check.explore.audit.lost_steps import hidden_by_scope
@@ -276,6 +278,7 @@ class _Search:
 
     def _check(self, visit: _Visit) -> bool:
         """Check a state and the step to it. Returns whether the state is new."""
+        check_deadline()
         is_new, violated = visit.state not in self.seen, ""
         self.spent += 1
         if visit.before is not None:
@@ -296,6 +299,7 @@ class _Search:
         self.spent += _MAPPING
         if self._allows(mapping, visit):
             return None
+        verdict_is_known("violated", mapping.refinement.name)
         trace = replace(self._trace(visit), violates=mapping.refinement.name)
         return Refutation(trace, images=tuple(map(mapping.image, trace.states[-2:])))
 

@@ -11,6 +11,7 @@ from typing import Any, Literal
 from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.gate import Grounds, caveats_of, objection
 from model_check.behaviour.inputs.file import caveats_of_reading
+from model_check.behaviour.progress import verdict_is_known
 from model_check.behaviour.verdict import Judged
 from model_check.histories.client_order import doubts_about_order
 from model_check.histories.explain import NonLinearizable, explain, gets_as_far
@@ -110,6 +111,8 @@ def check_history(
     With None, the format decides, as in `ionian linearize`.
     """
     result = decide_history(history, model, timeout, existing_data=existing_data)
+    if result.refutation is not None:
+        verdict_is_known(result.verdict, history.file)
     return located(result, timeout)
 
 

@@ -8,6 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from model_check.behaviour.caveats import Caveat
+from model_check.behaviour.deadline import TimeIsUpError, deadline
 from model_check.behaviour.verdict import Judged
 from model_check.explore.cross_check import CrossCheck
 from model_check.infer.confirming import confirm, proved_names
@@ -30,7 +31,12 @@ from model_check.prove.prover import Limits
 from model_check.prove.switched_off import provable_part
 from spec.language import Protocol
 
-MAX_SECONDS = 300.0
+MAX_SECONDS = 360.0
+_FOR_SEARCH = 5 / 6
+"""The search for lemmas gets this share of the time. The rest is for the last proof."""
+_LEAST_FOR_A_PART = 2.0
+"""A search that gives up gets at least so many seconds, to prove what it has found."""
+_TIME_IS_UP = "the time is up; allow more with --max-time"
 _LEVEL_OF_DOUBT = 2
 """If this level has no proof, CPython looks for a violation before the slow levels begin."""
 
@@ -85,8 +91,8 @@ def infer(
 ) -> Inference:
     """Search for lemmas with which the prover proves a spec.
 
-    The further invariants and lemmas of `candidates`, a subclass, are tried first. After
-    `max_seconds`, or at Ctrl-C, the search ends with what it can prove so far.
+    The further invariants and lemmas of `candidates`, a subclass, are tried first. Within
+    `max_seconds` and two more, or at Ctrl-C, the search ends with what it can prove so far.
     Raises SpecError for a spec that has no unbounded form, or an expression without a value.
     """
     began = time.perf_counter()
@@ -95,13 +101,8 @@ def infer(
     encoding = Encoding(part)
     for action in part.ir.actions:
         encoding.paths(action.name)  # refuses what has no unbounded form, before the search
-    search = _Search(protocol, limits, began + max_seconds, progress)
-    try:
-        found = search.run(list(_predicates(part, candidates)))
-    except _GiveUpError as reason:
-        found = search.partial(str(reason))
-    except KeyboardInterrupt:
-        found = search.partial("interrupted")
+    search = _Search(protocol, limits, began + _FOR_SEARCH * max_seconds, progress)
+    found = _in_time(search, candidates, began + max_seconds)
     return replace(
         found,
         tested=sum(level.tested for level in search.levels),
@@ -109,6 +110,24 @@ def infer(
         scopes=len(search.scopes),
         seconds=time.perf_counter() - began,
     )
+
+
+def _in_time(search: _Search, candidates: type[Protocol] | None, end: float) -> Inference:
+    """The result of the search, or what can be proved until `end` after it has given up."""
+    try:
+        with deadline(end - time.perf_counter()):
+            return search.run(list(_predicates(search.part, candidates)))
+    except _GiveUpError as error:
+        reason = str(error)
+    except TimeIsUpError:
+        reason = _TIME_IS_UP
+    except KeyboardInterrupt:
+        reason = "interrupted"
+    try:
+        with deadline(max(end - time.perf_counter(), _LEAST_FOR_A_PART)):
+            return search.partial(reason)
+    except TimeIsUpError:
+        return search.without_lemmas("; ".join(dict.fromkeys([reason, _TIME_IS_UP])))
 
 
 def is_searchable(protocol: type[Protocol]) -> bool:
@@ -143,6 +162,7 @@ class _Search:
         self.part = provable_part(lambda: spec)
         self.scopes: list[SmallScope] = []
         self.levels: list[Strengthening] = []
+        self._goals = tuple(name for name in goals_of(self.part.ir) if name != DEFINED)
         self._undecided = ""
 
     def run(self, predicates: list[Predicate]) -> Inference:
@@ -170,19 +190,22 @@ class _Search:
     def partial(self, reason: str) -> Inference:
         """A violation if CPython finds one. Else the lemmas and properties that can be proved."""
         self.show("proving what was found")
-        goals = [name for name in goals_of(self.part.ir) if name != DEFINED]
         if violation := self._violation():
             return Inference(Draft(self.spec), cross_check=violation)
         if not self.levels:
-            return Inference(Draft(self.spec), open=tuple(goals), stopped=reason)
+            return self.without_lemmas(reason)
         parts = [inductive_part(level.argument) for level in self.levels[-2:]]
         best = max(parts, key=lambda part: len(part.goals))
         draft = draft_of(self.spec, best.lemmas())
         names = {goal for goal in best.goals if isinstance(goal, str)} - {DEFINED}
         proved = proved_names(draft, names | {lemma.name for lemma in draft.lemmas}, self.limits)
         draft = replace(draft, lemmas=tuple(x for x in draft.lemmas if x.name in proved))
-        still_open = tuple(name for name in goals if name not in proved) or (DEFINED,)
+        still_open = tuple(name for name in self._goals if name not in proved) or (DEFINED,)
         return Inference(draft, open=still_open, stopped=reason)
+
+    def without_lemmas(self, reason: str) -> Inference:
+        """The result of a search that has proved nothing."""
+        return Inference(Draft(self.spec), open=self._goals, stopped=reason)
 
     def _violation(self) -> CrossCheck | None:
         violated = [scope.instance.protocol for scope in self.scopes if scope.is_violated]
@@ -225,4 +248,4 @@ class _Search:
 
     def _tick(self) -> None:
         if self._is_late():
-            raise _GiveUpError("the time is up; allow more with --max-time")
+            raise _GiveUpError(_TIME_IS_UP)

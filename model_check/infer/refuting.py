@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from model_check.behaviour.deadline import TimeIsUpError, check_deadline
 from model_check.behaviour.evaluation import outcome
 from model_check.behaviour.trace import Trace
 from model_check.behaviour.verdict import violation
@@ -35,15 +36,17 @@ def refute(spec: type[Protocol], suspects: Sequence[Protocol], seed: int) -> Cro
 
 
 def _shortened(protocol: Protocol, found: Refutation) -> Refutation:
-    """The run without needless steps. Most steps of a random walk are needless."""
+    """The run without needless steps, as far as there is time. A random walk has many."""
     length = len(found.trace.steps) + 1
-    while len(found.trace.steps) < length:
-        length = len(found.trace.steps)
-        for size in (1 << power for power in reversed(range(length.bit_length()))):
-            for start in reversed(range(0, length, max(1, size // 2))):
-                steps = [step for step, _ in found.trace.steps]
-                del steps[start : start + size]
-                found = _refutation(protocol, _replayed(protocol, found.trace, steps)) or found
+    with suppress(TimeIsUpError):
+        while len(found.trace.steps) < length:
+            length = len(found.trace.steps)
+            for size in (1 << power for power in reversed(range(length.bit_length()))):
+                for start in reversed(range(0, length, max(1, size // 2))):
+                    check_deadline()
+                    steps = [step for step, _ in found.trace.steps]
+                    del steps[start : start + size]
+                    found = _refutation(protocol, _replayed(protocol, found.trace, steps)) or found
     return found
 
 

@@ -18,6 +18,7 @@ from pathlib import Path
 import z3
 
 from model_check.behaviour.caveats import Caveat, obstacle
+from model_check.behaviour.deadline import check_deadline
 from model_check.behaviour.evaluation import guarded, successors
 from model_check.behaviour.gate import caveats_of
 from model_check.behaviour.specs import find_protocol
@@ -174,6 +175,7 @@ def explore(protocol: Protocol, limit: int) -> tuple[list[State], bool]:
     starts = protocol.initial_states()
     found, waiting = dict.fromkeys(starts), deque(starts)
     while waiting and len(found) < limit // 2:
+        check_deadline()
         for _, after in successors(protocol, waiting.popleft()):
             if after not in found:
                 found[after] = None
@@ -184,6 +186,7 @@ def explore(protocol: Protocol, limit: int) -> tuple[list[State], bool]:
     for _ in range(limit):
         state = dice.choice(starts)
         for _ in range(_WALK):
+            check_deadline()
             steps = [after for _, after in successors(protocol, state) if after != state]
             if not steps or len(found) >= limit:
                 break
@@ -196,6 +199,7 @@ def _true_on(protocol: Protocol, offered: Sequence[ir.Property], states: Sequenc
     """The candidates that are true in all states. Templates that follow from other remaining candidates are left out."""
     left = list(offered)
     for state in states:
+        check_deadline()
         kept = []
         for candidate in left:
             with guarded(protocol, f"the candidate `{candidate.name}`", state):

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 
 import z3
 
+from model_check.behaviour.deadline import check_deadline, seconds_for_query
 from model_check.bounded.circuit import z3_limit
 from model_check.prove.finite_models import SmallClusters, SmallStep
 from model_check.prove.obligations import IMPLICATION, INITIATION, UNTOUCHED, Encoding, Obligation, Query
@@ -133,7 +134,7 @@ class Prover:
         """A counterexample to induction in a small cluster."""
         if obligation.lemma in self.encoding.arithmetic:
             return None
-        return self.clusters.find(obligation, self.limits.timeout)
+        return self.clusters.find(obligation, min(self.limits.timeout, seconds_for_query()))
 
     def at_once(self, query: Query, obligation: Obligation, hint: Support | None, seconds: float) -> Support | None:
         """Try to refute a query without a search: with the lemmas that served before, or with the lemma alone. None if neither works within the time."""
@@ -202,13 +203,14 @@ class Prover:
         except z3.Z3Exception as error:
             self._reason, self._spent = str(error), seconds
             return z3.unknown
+        check_deadline()
         self._reason = solver.reason_unknown() if result == z3.unknown else ""
         return result
 
     def _solver(self, seconds: float) -> z3.Solver:
         solver = z3.Solver(ctx=z3.Context())
         solver.set("rlimit", z3_limit(seconds * STEPS_PER_SECOND))
-        solver.set("timeout", z3_limit(1000 * CLOCK_FACTOR * seconds))
+        solver.set("timeout", z3_limit(1000 * min(CLOCK_FACTOR * seconds, seconds_for_query())))
         solver.set("random_seed", self.limits.seed)
         solver.set("ctrl_c", False)
         return solver

@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import partial
 from itertools import islice, takewhile
 from pathlib import Path
 
@@ -15,6 +16,7 @@ from model_check.behaviour.input_lines import BadLine, InputError, at_its_place
 from model_check.behaviour.inputs.detection import Format, detect
 from model_check.behaviour.inputs.file import InputFile, readable
 from model_check.behaviour.inputs.log_lines import Fields, Records
+from model_check.behaviour.progress import verdict_is_known
 from model_check.traces import short_logs
 from model_check.traces.etcd import logged as etcd_logged
 from model_check.traces.etcd.lines import Event, decode, read_etcd_events
@@ -26,7 +28,7 @@ from model_check.traces.monitor.etcd_lines import monitor_events
 from model_check.traces.monitor.ionian_lines import LineMonitor
 from model_check.traces.monitor.rules import PROPERTIES, MonitorReport
 from model_check.traces.short_logs import STRETCH, Shortening
-from model_check.traces.verdict import InvalidLine, Result, TraceMismatch
+from model_check.traces.verdict import Findings, InvalidLine, Result, TraceMismatch
 
 _NO_TRACE = f"{NO_HEADER}\nNo events were found. Is this a trace of etcd's library? Then build it with `-tags with_tla`."
 
@@ -37,12 +39,19 @@ def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
         raise BadLine(1, _NO_TRACE)
     from model_check.traces.etcd import checker as etcd  # noqa: PLC0415  # reading a spec takes longer than a short trace
 
+    def decided(found: Findings) -> None:
+        verdict, _, at = found
+        # With the real indexes, a search that has left choices untried may yet find a way.
+        if verdict == "invalid" and at is not None and not (at.presumed and spans):
+            verdict_is_known(verdict, str(file.path))
+
     def validate(events: list[Event], invalid: int | None = None) -> Result:
         if goes_on:
-            found, all_invalid = etcd.check_all(events)
+            found, all_invalid = etcd.check_all(events, decided)
         else:
             found = etcd.check(events) if invalid is None else etcd.check_again(events, invalid)
             all_invalid = ()
+            decided(found)
         verdict, valid, at = found
         return Result(str(file.path), verdict, len(events), valid, at, 0.0, invalid_lines=all_invalid)
 
@@ -56,6 +65,9 @@ def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
     )
     result = _witnessed(own, monitor_events(real), (event.line for event in real), goes_on)
     if most_steps:
+        if result:
+            file.check_complete()
+        verdict_is_known(result.verdict, str(file.path))
         shown = events if result.invalid_line is own.invalid_line else events[: result.valid_events]
         behaviour, nodes = etcd.behaviour(shown, most_steps, invalid)
         result = replace(result, behaviour=behaviour, nodes=nodes)
@@ -74,7 +86,8 @@ def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
     def validate(short: Shortening, goes_on: bool, most_steps: int = 0, count: int | None = None, read: Iterable[Line] = trace) -> Result:
         lines = [short_logs.short_line(line, short) for line in real] if short.left_out else real
         checker = TraceChecker(header, given_disks(header, lines), goes_on)
-        events, (verdict, valid, at) = checker.check(islice(lines or read, count))
+        decided = partial(verdict_is_known, "invalid", str(file.path))
+        events, (verdict, valid, at) = checker.check(islice(lines or read, count), decided)
         behaviour = checker.steps.run.behaviour(most_steps) if most_steps else None
         all_invalid = tuple(checker.invalid_lines) if goes_on else ()
         return Result(str(file.path), verdict, events, valid, at, 0.0, None, behaviour, tuple(map(str, header.nodes)), all_invalid)
@@ -86,6 +99,8 @@ def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
     own = _with_real_indexes(own, spans, lambda short: validate(short, goes_on))
     result = _witnessed(own, monitor.report(), (line.number for line in trace), goes_on)
     by_monitor = result.invalid_line is not own.invalid_line
+    if by_monitor:
+        verdict_is_known(result.verdict, str(file.path))
     if most_steps and (by_monitor or result.invalid_lines):
         # The run has gone beyond the first invalid line.
         until = validate(Shortening(spans), False, most_steps, result.valid_events if by_monitor else None)

@@ -12,7 +12,7 @@ from conformance.raft.scenarios import RUNS
 from impl import multi_paxos, paxos
 from impl.raft.progress import Progress
 from impl.raft.state import State
-from ionian.cli.refine_impl import _gaps
+from ionian.report.caveats import uncovered
 from spec.language.errors import IonianError
 from tests.conformance.planting import Replacement, hide
 
@@ -23,7 +23,7 @@ def checks_off() -> list[str]:
     assert outcome.failure is None
     campaign = Campaign(RUNS, covered=outcome.covered)
     found = campaign.to_json()["checks_off"]
-    assert {*found} <= {*_gaps(campaign)}
+    assert {*found} <= {*uncovered(campaign.caveats)}
     return found
 
 

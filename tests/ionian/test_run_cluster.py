@@ -95,7 +95,23 @@ def test_a_bug_that_nodes_see(monkeypatch, capsys, tmp_path):
     out = capsys.readouterr().out
     assert re.search(r"A node sent a message that no correct node sends; \d+ more followed:\nAt \d+ µs n\d rejected AppendEntries\.\w+: .*\.\n", out)
     assert re.search(r"^DIVERGES  impl/raft: a node sent an invalid message \(seed \d+\)$", out, re.MULTILINE)
-    assert json.loads((tmp_path / "verdicts.json").read_text())[-1]["refused"] > 0
+    found = json.loads((tmp_path / "verdicts.json").read_text())[-1]
+    assert found["refused"] > 0
+    assert (found["verdict"], found["caveats"]) == ("diverges", [])
+
+
+@pytest.mark.parametrize(
+    ("options", "first"),
+    [("--seconds=1", "other seeds"), pytest.param("--virtual", "TLS", marks=pytest.mark.slow)],
+)
+def test_json_lists_what_is_not_covered(options, first, capsys, tmp_path):
+    assert run(["run", "raft", options, "--json", str(tmp_path / "verdicts.json")]) == 0
+    (found,) = json.loads((tmp_path / "verdicts.json").read_text())
+    *others, beyond = found["caveats"]
+    shown = capsys.readouterr().out
+    assert beyond["names"][0] == first
+    assert f"\nnot covered: {', '.join(beyond['names'])}" in shown
+    assert all(caveat["what"] in shown for caveat in others)
 
 
 def test_a_node_that_fails(monkeypatch, capsys, tmp_path):

@@ -10,6 +10,7 @@ from typing import TypeAlias
 import numpy as np
 import z3
 
+from model_check.behaviour.deadline import check_deadline
 from model_check.bounded import circuit as sat
 from model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Solver
 from model_check.bounded.refinement import Abstraction
@@ -88,6 +89,7 @@ class Induction:
 
     def check(self, goal: Goal, assumed: Sequence[Goal]) -> Counterexample | Preserved:
         """Look for a step that breaks the goal; for a theorem, for a state that does."""
+        check_deadline()
         if goal not in self._fails:
             self._fails[goal] = self._failure(goal)
         for each in assumed:

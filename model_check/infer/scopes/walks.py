@@ -6,6 +6,7 @@ import random
 
 import numpy as np
 
+from model_check.behaviour.deadline import check_deadline
 from model_check.infer.scopes.instance import Instance
 from model_check.infer.scopes.lanes import Bits, Gates, Lanes, to_numbers, to_states
 
@@ -40,6 +41,7 @@ class Walker:
         frontier = _unseen(starts, seen)
         found = [frontier]
         for _ in range(rounds):
+            check_deadline()
             if len(frontier) < walks // 16:
                 known = np.concatenate(found)
                 frontier = np.concatenate([frontier, self._some(known, walks // 16)])

@@ -13,7 +13,7 @@ time without the heuristic. `effort.py` limits both searches.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -82,10 +82,16 @@ def _steps_with_lines(run: Run) -> list[tuple[Step, int]]:
     return list(zip(run.steps, run.lines, strict=True))
 
 
-def check_all(events: list[Event]) -> tuple[Findings, tuple[InvalidLine, ...]]:
-    """Check a trace, and go on behind each invalid line. Uses the heuristic."""
+def check_all(
+    events: list[Event], decided: Callable[[Findings], None] = lambda _: None
+) -> tuple[Findings, tuple[InvalidLine, ...]]:
+    """Check a trace, and go on behind each invalid line. Uses the heuristic.
+
+    `decided` gets the findings before the check goes on.
+    """
     checker, found = TraceChecker(events), list[InvalidLine]()
     verdict, _, line = first = checker.check()
+    decided(first)
     while line is not None:
         found.append(line)
         if verdict == "undecided":
@@ -249,7 +255,7 @@ class TraceChecker:
             why = "every way to explain this line contradicts an earlier line"
             refusal = refusal or TraceMismatch("", "", why)
             self.invalid_line = self._invalid_line(event, refusal)
-            self.concerns_members = concerns_members(self.events, choice.position, refusal)
+            self.concerns_members = concerns_members(replay, choice.position, refusal)
         return False
 
     def _outcome(self, choice: _Choice) -> Outcome:

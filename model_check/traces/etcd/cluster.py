@@ -161,6 +161,29 @@ class TracedCluster:
             return False
         return not self._applied.isdisjoint({(old, new, outgoing), (old, new, None)})
 
+    def contradicts_change(self, position: int) -> bool:
+        """Whether a line applies a change from the log that other lines rule out.
+
+        Only a line with a restart or a snapshot can change the voters again before the node's next
+        line shows them. And a log holds only founding entries and changes that were proposed.
+        """
+        event = self.events[position]
+        if event.name != "ApplyConfChange" or not event.conf[0]:
+            return False
+        following = next(self.later(position, "InitState"), None)
+        if following is not None and following.conf[0] not in ((), event.new_conf):
+            return True
+        old, new = self.members(event.conf[0]), self.members(event.new_conf)
+        if old <= new and new - old <= self.members(self.peers):
+            return False
+        changes = self.proposals_before(position)
+        return not any(new == (old | c.voters) - c.removed - c.learners for c in changes)
+
+    def proposals_before(self, position: int) -> list[Change]:
+        """The changes that earlier lines propose."""
+        lines = (line for line in self.events[:position] if line.name == "ChangeConf")
+        return [self.change(line.changes, False) for line in lines]
+
     def applies_founding(self, position: int) -> bool:
         """Whether later lines of the node certainly apply a founding entry: they apply a change while only founding entries are committed."""
         early = takewhile(lambda event: event.commit <= len(self.peers), self.later(position, "InitState"))

@@ -6,6 +6,7 @@ about these fails soon. The search therefore repeats about as many lines as the 
 
 A wrong choice about members can stay hidden for long: no line shows the learners, nor a change
 that waits in the log. For such a failure the search goes on, and tries each choice once more.
+It does not if the lines themselves contradict the failing one: then no choice can make the trace valid.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from model_check.traces.etcd.lines import Event
+from model_check.traces.etcd.state import Replay
 from model_check.traces.verdict import TraceMismatch
 
 LEAST_LINES = 2_000
@@ -48,14 +50,34 @@ class Effort:
         return self.repeated >= self.allowed
 
 
-def concerns_members(events: Sequence[Event], position: int, mismatch: TraceMismatch) -> bool:
+def concerns_members(replay: Replay, position: int, mismatch: TraceMismatch) -> bool:
     """Whether the failure of a line may follow from a much earlier choice about members."""
     if _SHOWN.match(mismatch.conjunct) or mismatch.conjunct.startswith("is_majority"):
         return False
+    cluster = replay.cluster
+    if cluster.contradicts_change(position):
+        return False
+    if "is_member" in mismatch.conjunct and _sends_to_stranger(replay, position):
+        return False
     if mismatch.conjunct.startswith("conf == "):
         # Only the line after a change shows the voters that it has led to.
-        node = events[position].node
-        own = (event for event in reversed(events[:position]) if event.node == node)
+        events = cluster.events
+        own = (at for at in reversed(range(position)) if events[at].node == events[position].node)
         before = next(own, None)
-        return before is not None and before.name == "ApplyConfChange"
+        if before is None or events[before].name != "ApplyConfChange":
+            return False
+        return not cluster.contradicts_change(before)
     return mismatch.action in _STEPS_OF_MEMBERS or _OF_MEMBERS.search(mismatch.conjunct) is not None
+
+
+def _sends_to_stranger(replay: Replay, position: int) -> bool:
+    """Whether a leader sends to a node that is none of its voters, and that cannot be a learner."""
+    cluster, event = replay.cluster, replay.cluster.events[position]
+    if event.name != "SendAppendEntriesRequest":
+        return False
+    if any(event.wire.target in voters for voters in event.conf):
+        return False
+    # These include the configurations with which the trace begins.
+    learners = [known.config.learners for known in replay.run.peek("configs")]
+    learners += [change.learners for change in cluster.proposals_before(position)]
+    return not any(cluster.nodes[event.wire.target] in some for some in learners)

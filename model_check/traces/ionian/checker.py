@@ -7,7 +7,7 @@ writes (Ongaro's dissertation, section 10.2.1).
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from operator import attrgetter
 from types import MappingProxyType
 from typing import Any
@@ -59,8 +59,13 @@ class TraceChecker:
         self.goes_on = goes_on
         self.invalid_lines: list[InvalidLine] = []
 
-    def check(self, lines: Iterable[Line]) -> tuple[int, Findings]:
-        """Check all lines. Returns the number of events, and then the verdict, the number of valid events and the first invalid line."""
+    def check(
+        self, lines: Iterable[Line], refused: Callable[[], None] = lambda: None
+    ) -> tuple[int, Findings]:
+        """Check all lines. `refused` is called as soon as one is invalid.
+
+        Returns the number of events, and the findings.
+        """
         events = 0
         rest = iter(lines)
         verdict: Verdict = "valid"
@@ -70,6 +75,7 @@ class TraceChecker:
                 try:
                     self.take(line)
                 except TraceMismatch as mismatch:
+                    refused()
                     self._fails(line, mismatch)
             for pending in self.pending:
                 # Unfinished writes at the end of the trace may succeed.
@@ -81,6 +87,7 @@ class TraceChecker:
             verdict = "undecided"
         if len(self.invalid_lines) > (verdict == "undecided"):
             verdict = "invalid"
+            refused()
         valid = events if self._valid is None else self._valid
         return events + sum(1 for _ in rest), (verdict, valid, next(iter(self.invalid_lines), None))
 

@@ -95,13 +95,13 @@ def test_a_mistake_that_no_run_reaches_is_refuted(repository):
 
 
 @pytest.mark.slow
-def test_a_renamed_field_keeps_the_proof_away_and_unreached_lines_decide(repository):
+def test_a_renamed_field_keeps_the_proof_away_and_unreached_lines_decide(repository, tmp_path):
     repository.edit(PROPOSER, "_refusals", "_rejections")
     rare = "if self._wait == 5_000_000:\n            self._phase_2a()\n        self._wait -= 1"
     repository.edit(PROPOSER, "self._wait -= 1", rare)
     repository.edit(PROPOSER, "is not bytes; encode", "is no bytes; encode")
     repository.edit(PROPOSER, "self._wait = self.config.retry_ticks", "self._wait = 1")
-    found = repository.ionian(QUICK)
+    found = repository.ionian(f"{QUICK} --json {tmp_path / 'result.json'}")
     line = repository.line_of(PROPOSER, "5_000_000")
     assert found.status == 3
     assert "Proof does not apply to this code, so the rest decides" in found.text
@@ -111,6 +111,13 @@ def test_a_renamed_field_keeps_the_proof_away_and_unreached_lines_decide(reposit
     assert f"{PROPOSER}:{line} is never true: self._wait == 5000000" in found.text
     assert f"{PROPOSER}:{line + 1} never runs: self._phase_2a()" in found.text
     assert "INCONCLUSIVE no run or proof reached 2 changed lines" in found.text
+    caveats = json.loads((tmp_path / "result.json").read_text())["caveats"]
+    assert {
+        ("the proof does not apply to this code", "note"),
+        ("no run or proof reached 2 changed lines", "not_green"),
+        ("not reached, but only for invalid input", "note"),
+        ("not covered", "note"),
+    } <= {(caveat["what"], caveat["effect"]) for caveat in caveats}
     assert found.fits_the_screen()
 
 

@@ -67,3 +67,24 @@ def test_a_short_run_says_nothing(terminal: bool, monkeypatch: pytest.MonkeyPatc
         time.sleep(2 * progress.BRIEF)
     assert isinstance(out.file, io.StringIO)
     assert out.file.getvalue() == ""
+
+
+def test_a_known_verdict_is_printed_once_while_the_work_goes_on(out: Console, monkeypatch) -> None:
+    monkeypatch.setattr(progress, "BLINK", 0.0)
+    with live_line(out, "exploring") as show:
+        progress.verdict_is_known("not_linearizable", "[red]file")
+        assert shows(out, "NOT LINEARIZABLE  [red]file; the report follows")
+        show("still locating")
+        assert shows(out, "still locating")
+    assert out.file.getvalue().count("the report follows") == 1
+
+
+@pytest.mark.parametrize(("blink", "with_verdict"), [(3600.0, True), (0.0, False)])
+def test_a_verdict_waits_for_a_quick_report(out: Console, monkeypatch, blink, with_verdict) -> None:
+    monkeypatch.setattr(progress, "BLINK", blink)
+    with live(out, Text, with_verdict=with_verdict) as show:
+        progress.verdict_is_known("violated", "safe")
+        for text in ("explaining", "drawing"):
+            show(text)
+            assert shows(out, text)
+    assert "VIOLATED" not in out.file.getvalue()

@@ -1,15 +1,19 @@
 """`prove --suggest`: from a spec without lemmas to PROVED, and never to a wrong PROVED."""
 
 import inspect
+import itertools
 import os
 import re
 import subprocess
 import sys
+import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from ionian.cli.main import run
+from model_check.behaviour import deadline
 from model_check.behaviour.specs import find_protocol
 from model_check.infer import inference
 from model_check.infer.inference import infer, is_searchable
@@ -166,6 +170,27 @@ def test_the_search_is_not_trusted(load_spec, monkeypatch, text):
 def test_a_limit_leaves_the_proof_open(tmp_path, capsys):
     (tmp_path / "lock.py").write_text(LOCK)
     status, report = suggested(capsys, tmp_path / "lock.py", "--max-time", "0.000001")
+    assert status == 3
+    assert "the time is up; allow more with --max-time" in report
+
+
+def test_the_last_proof_ends_at_the_limit(tmp_path, monkeypatch):
+    def show(text):
+        if text.startswith("proving the lemmas"):
+            monkeypatch.setattr(deadline, "time", SimpleNamespace(monotonic=lambda: next(later)))
+
+    later = itertools.count(time.monotonic() + 2 * PATIENT, PATIENT * 2)
+    (tmp_path / "lock.py").write_text(LOCK)
+    spec = find_protocol(str(tmp_path / "lock.py"))
+    found = infer(spec, max_seconds=PATIENT, progress=show)
+    assert (found.verdict, found.open) == ("not_proved", ("mutex",))
+    assert found.stopped == "the time is up; allow more with --max-time"
+
+
+def test_a_limit_covers_the_candidates(tmp_path, capsys):
+    path = tmp_path / "lock.py"
+    path.write_text(LOCK)
+    status, report = suggested(capsys, path, "--candidates", str(path), "--max-time", "0.000001")
     assert status == 3
     assert "the time is up; allow more with --max-time" in report
 

@@ -9,6 +9,7 @@ import pytest
 from ionian.cli.main import run
 from model_check.traces.etcd import checker, effort
 from model_check.traces.etcd.lines import read_etcd_events
+from model_check.traces.etcd.state import Replay
 from model_check.traces.file import TraceFile
 from model_check.traces.validate import check_trace
 from model_check.traces.verdict import NOT_ALL_TRIED
@@ -53,6 +54,38 @@ def test_other_wrong_fields(change, explained):
     events[2844] = replace(events[2844], **change)
     assert checker.check(events)[:2] == ("invalid", 2844)
     assert len(explained) < 2.1 * len(events)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("position", "change", "failing"),
+    [
+        (2969, {"new_conf": (2, 3, 4, 5, 6)}, 2969),
+        (1604, {"changes": (("RemoveServer", 3),)}, None),
+        (2545, {"changes": (("AddNewServer", 9),)}, 2681),
+    ],
+    ids=["the next line has other voters", "nobody proposed it", "nobody proposed the learner"],
+)
+def test_a_change_of_members_that_other_lines_contradict(position, change, failing, explained):
+    events = read_etcd_events(TraceFile(MANY_CHOICES))
+    events[position] = replace(events[position], **change)
+    if failing is None:
+        later = range(position, len(events))
+        failing = next(at for at in later if events[at].name == "ApplyConfChange")
+    assert checker.check(events)[:2] == ("invalid", failing)
+    assert len(explained) < 2.1 * len(events)
+
+
+@pytest.mark.slow
+def test_no_correct_trace_contradicts_itself():
+    """So the shorter search never applies to a trace that is valid."""
+    correct = [path for path in DATA.glob("*.ndjson.gz") if not path.name.startswith("bad-")]
+    assert correct
+    for path in correct:
+        replay = Replay(read_etcd_events(TraceFile(path)))
+        for at in range(len(replay.cluster.events)):
+            assert not replay.cluster.contradicts_change(at), (path.name, at)
+            assert not effort._sends_to_stranger(replay, at), (path.name, at)
 
 
 @pytest.mark.parametrize("name", ["joint-1", "learner-1", "unlogged-700814", "own-snapshot-5092"])
