@@ -53,4 +53,5 @@ async def main():
                     await results.set(str(job.id), job.text.upper())
 
 
-asyncio.run(main())
+with suppress(KeyboardInterrupt):
+    asyncio.run(main())

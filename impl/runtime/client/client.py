@@ -47,6 +47,7 @@ class _Call:
     is_in_doubt: bool = False
     """Whether a command was sent to a member that has not refused it."""
     has_ended: bool = False
+    waits: bool = False
     problem: str = ""
 
 
@@ -152,8 +153,11 @@ class Client:
         return await self._query(question, timeout, waits=True)
 
     async def _query(self, question: object, timeout: float | None, waits: bool) -> Any:
+        if callable(question):
+            raise TypeError("a client cannot send a function; pass a value for the object's query")
         data = entries.check_size(self._codec.encode(question))
         async with self._calling(timeout) as call:
+            call.waits = waits
             answer = await self._insist(call, partial(Query, question=data, waits=waits))
             return self._result(call, answer)
 
@@ -168,12 +172,16 @@ class Client:
                 call.limit = limit
                 yield call
         except TimeoutError:
-            members = (f"{address}: {problem}" for address, problem in self._link.problems.items())
-            reason = f"timed out: {call.problem or '; '.join(members)}"
+            reason = f"timed out: {call.problem or self._obstacle(call)}"
             error = Stopped("the client is closed") if self._is_closed else NotApplied(reason)
             raise _in_view_of(call, error) from None
         finally:
             del self._calls[call]
+
+    def _obstacle(self, call: _Call) -> str:
+        if self._link.is_up:
+            return "the query has not become true" if call.waits else "the member has not answered"
+        return "; ".join(f"{at}: {problem}" for at, problem in self._link.problems.items())
 
     def _start(self) -> None:
         if self._is_closed:

@@ -17,6 +17,7 @@ _SILENCE = 3.0
 """Seconds after which a member counts as gone."""
 _PAUSE = 0.05
 """Seconds between two attempts."""
+_NO_HELLO = "is this a port for clients, and does it trust the certificate in tls=?"
 
 
 class Link:
@@ -29,6 +30,11 @@ class Link:
         self._connection: Connection | None = None
         self._is_up = asyncio.Event()
         self._calls: dict[int, asyncio.Future[Answer | None]] = {}
+
+    @property
+    def is_up(self) -> bool:
+        """Whether a member serves this client."""
+        return self._connection is not None
 
     async def wait_connected(self) -> None:
         """Return when `ask` has a member to send to."""
@@ -64,7 +70,10 @@ class Link:
     async def _use(self, address: str) -> None:
         with closing(await self._endpoints.dial(address, _SILENCE)) as connection:
             connection.send(Hello(self._cluster))
-            hello = await connection.receive(Hello, _SILENCE)
+            try:
+                hello = await connection.receive(Hello, _SILENCE)
+            except ConnectionError as error:
+                raise ConnectionError(f"{error} ({_NO_HELLO})") from error
             if hello.cluster != self._cluster:
                 raise BadPeer(f"its cluster is {hello.cluster!r:.80}, not {self._cluster!r}")
             if hello.trouble:

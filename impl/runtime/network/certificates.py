@@ -39,10 +39,13 @@ class Contexts:
 class Certificates:
     """The contexts for the present files. Making it raises ValueError if they cannot be loaded."""
 
-    def __init__(self, tls: TLS) -> None:
+    def __init__(self, tls: TLS, option: str) -> None:
         self._tls = TLS(*(Path(f).absolute() for f in (tls.certificate, tls.key, tls.authority)))
         self._version = self._look()
-        self._contexts = _load(tls)
+        try:
+            self._contexts = _load(tls)
+        except ValueError as error:
+            raise ValueError(f"{option}: {error}") from error.__cause__
         self._looking: asyncio.Future[None] | None = None
 
     async def renewed(self) -> Contexts:
@@ -95,5 +98,5 @@ def _context(tls: TLS, context: ssl.SSLContext) -> ssl.SSLContext:
         files = f"the certificate {tls.certificate} with the key {tls.key}"
         context.load_cert_chain(tls.certificate, tls.key, password="")
     except OSError as error:
-        raise ValueError(f"tls: cannot load {files}: {error.strerror}") from error
+        raise ValueError(f"cannot load {files}: {error.strerror}") from error
     return context

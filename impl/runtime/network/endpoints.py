@@ -25,7 +25,7 @@ class Endpoints:
     def __init__(self, tls: TLS | None, insecure: bool, option: str = "tls") -> None:
         if not isinstance(tls, TLS | None):
             raise TypeError(f"{option} must be TLS(certificate, key, authority): three PEM files")
-        self.certificates = None if tls is None else Certificates(tls)
+        self.certificates = None if tls is None else Certificates(tls, option)
         self._anywhere = insecure or tls is not None
         self._option = option
 

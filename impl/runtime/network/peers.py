@@ -109,10 +109,17 @@ class Peers:
             return "not dialed yet"
         connection = link.connection
         if connection is None:
-            return link.problem
+            met = self._admission.met.get(peer)
+            own = link.address if met is None else met.given.get(peer, link.address)
+            hint = f"; it says that it is at {own}, so perhaps call move_member"
+            return link.problem + (hint if own != link.address else "")
         if connection.silence > _SILENT:
             return "it does not answer pings"
         return connection.trouble
+
+    def is_dialed(self) -> bool:
+        """Whether any peer has reached this node since its start."""
+        return bool(self._accepted)
 
     def answered_at(self, peer: int) -> float | None:
         """When a peer last answered a greeting or a ping."""

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from impl.runtime.checks import check_seconds
 from impl.runtime.errors import ClaimLost, NotApplied, OutcomeUnknown, Stopped
 from impl.runtime.objects.access import Access
-from impl.runtime.objects.store import Chance
+from impl.runtime.objects.store import LOCK, Chance
 from impl.runtime.system.present import system
 
 _OWN_SHARE = 0.9
@@ -57,7 +57,8 @@ class Claims:
                 continue
             if now() >= deadline:
                 kind, name = self._place
-                raise NotApplied(f"timed out: the {kind} {name!r} has nothing to take")
+                state = "is held" if kind == LOCK else "is empty"
+                raise NotApplied(f"timed out: the {kind} {name!r} {state}")
 
     async def _try(self, chance: Chance, timeout: float | None) -> Claim | None:
         command: tuple[object, ...] = ("claim", *self._place, self._seconds)

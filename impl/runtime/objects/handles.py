@@ -32,7 +32,8 @@ class _Values(Generic[T]):
         try:
             return cast("T", self._codec.decode(data))
         except Unreadable as error:
-            raise TypeError(f"{self.name!r} holds {error}; pass its class as kind") from None
+            fix = "pass its class as the third argument"
+            raise TypeError(f"{self.name!r} holds {error}; {fix}") from None
 
 
 class Dict(_Values[T]):

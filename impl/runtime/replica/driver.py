@@ -233,6 +233,8 @@ class Driver:
         for peer in node.members.nodes:
             if problem := self.hearing.problem(peer):
                 facts.append(f"cannot reach node {peer} ({problem})")
+        if len(facts) < len(node.members.nodes) and not self.peers.is_dialed():
+            facts.append("no peer has dialed it; if its address is new, call move_member")
         if trouble := self.trouble():
             facts.append(trouble)
         if waiting := self.comparison.obstacle():

@@ -206,12 +206,15 @@ class Replica(Generic[M]):
         The query runs as in `read`, and then after each command, so it misses no change. Only a
         node that catches up by a snapshot does not see the states within that.
         """
+        settings.check_function("the query", query)
         answer: T = await self._ask(query, timeout, Kind.WAITING)
         return answer
 
     def _ask(
         self, query: Callable[[M], object], timeout: float | None, kind: Kind
     ) -> asyncio.Future[Any]:
+        if not callable(query):
+            raise TypeError(f"the query must be a function of the object; got {query!r:.80}")
         driver = self._running()
         result = driver.reads.add(query, self._seconds(timeout), kind)
         driver.wake()

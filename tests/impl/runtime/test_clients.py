@@ -66,7 +66,7 @@ async def test_commands_reads_and_errors(virtual):
         await client.submit("new", version=2)
     with pytest.raises(ResultLost, match="name its class in types="):
         await virtual.client().submit("all")
-    with pytest.raises(NotApplied, match="timed out"):
+    with pytest.raises(NotApplied, match="the query has not become true"):
         await client.wait_for(9, timeout=1)
     with pytest.raises(NotApplied, match="its cluster is '', not 'other'"):
         await virtual.client(cluster="other").submit("never", timeout=2)

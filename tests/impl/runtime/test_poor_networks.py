@@ -179,6 +179,9 @@ async def test_a_new_address_reaches_all_nodes_and_outlives_their_old_settings(v
     await virtual.found(5)
     virtual.kill(5)
     await move(virtual, 3)
+    with pytest.raises(NotApplied, match="no peer has dialed it; if its address is new"):
+        await virtual[3].submit("never", timeout=1)
+    assert "it says that it is at node-3:7100" in virtual.status(1).unreachable[3]
     await getattr(virtual[2], call)(3, "node-3:7100")
     assert await virtual[3].submit(1) == 1
     virtual.kill(1, 2, 4)

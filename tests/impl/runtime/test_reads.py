@@ -47,6 +47,9 @@ async def test_errors_end_only_their_own_wait(virtual):
     cancelled, closed = (virtual[1].wait_for(lambda _: False) for _ in range(2))
     with pytest.raises(TypeError, match="cannot be LongWork"):
         await virtual[1].wait_for(lambda _: LongWork(int))
+    for call in (virtual[1].read("items"), virtual[1].wait_for(asyncio.sleep)):
+        with pytest.raises(TypeError, match="the query must be a function"):
+            await call
     cancelled.cancel()
     assert await virtual[1].submit(1) == 1
     assert (type(failing.exception()), virtual.status(1).pending) == (ZeroDivisionError, 1)
