@@ -21,7 +21,9 @@ class LoopThread:
     def __init__(self, what: str, name: str, close: Callable[[], Awaitable[None]]) -> None:
         self._what = what
         self._close = close
-        self._thread = Thread(target=self._run, name=name, daemon=True)
+        self._name = name
+        self._thread: Thread | None = None
+        """Made late: in some Pythons, a thread that was made before a fork cannot start."""
         self._process: int | None = None
         self._lock = Lock()
         self._loop: asyncio.AbstractEventLoop | None = None
@@ -40,6 +42,7 @@ class LoopThread:
             if self._new_loop.done():
                 return False
             self._process = os.getpid()
+            self._thread = Thread(target=self._run, name=self._name, daemon=True)
             self._thread.start()
             self._loop = self._new_loop.result()
         return True
@@ -51,7 +54,7 @@ class LoopThread:
             if self._loop is not None and self._process == os.getpid():
                 self._loop.call_soon_threadsafe(self._closing.set)
             self._loop = None
-        if self._thread.is_alive():
+        if self._thread is not None and self._thread.is_alive():
             self._thread.join()
 
     def call(self, method: Callable[[], Awaitable[T]]) -> T:

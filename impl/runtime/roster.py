@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 NodeId = Annotated[int, Meta(gt=0, le=2**63 - 1)]
 
+LEVEL = 1
 DISPUTED = ""
 """In place of a folder's name: two folders have used this id, so neither is accepted."""
 
@@ -53,11 +54,13 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     """The addresses in `members` at the start of this life."""
     moves: dict[NodeId, Move] = field(default_factory=dict)
     lease: Lease | None = None
+    level: int = 0
+    """Which frames and entries the node knows."""
 
     @property
-    def is_first_release(self) -> bool:
-        """Whether the node runs 195e72b9, which closes a connection at an unknown frame."""
-        return self.version == 0
+    def is_earlier_release(self) -> bool:
+        """Whether it knows no pings, turns or clients. An unknown frame closes a connection."""
+        return self.level < LEVEL
 
     def address(self, node: int) -> str:
         """Where a node is dialed; empty if that is unknown."""

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from contextlib import closing, suppress
 from functools import partial
 from pathlib import Path
+from threading import get_ident
 from typing import ParamSpec, TypeVar
 
 from impl.runtime.errors import DamagedFile, DiskError, NoDescriptor
@@ -35,6 +36,8 @@ class Folder:
         self.system = system()
         self.calls = self.system.files
         self._failure = ""
+        self._began_at: dict[int, float] = {}
+        """Of the call in each thread."""
         if make:
             self.attempt("make the folder", self.calls.make_folder, self.path)
         flags = os.O_RDONLY | os.O_DIRECTORY
@@ -45,6 +48,8 @@ class Folder:
         """Call the operating system, unless an earlier call has failed."""
         if self._failure:
             raise DiskError(self._failure)
+        thread = get_ident()
+        self._began_at[thread] = self.system.monotonic()
         try:
             return call(*args, **kwargs)
         except OSError as cause:
@@ -52,6 +57,13 @@ class Folder:
             if type(error) is not NoDescriptor:
                 self._failure = str(error)
             raise error from cause
+        finally:
+            del self._began_at[thread]
+
+    def busy_for(self) -> float:
+        """The seconds for which the oldest unfinished call has lasted; 0 if there is none."""
+        now = self.system.monotonic()
+        return now - min(self._began_at.copy().values(), default=now)
 
     def lock(self) -> None:
         """Keep other replicas out, until `close` or the end of the process."""

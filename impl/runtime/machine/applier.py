@@ -41,8 +41,8 @@ class Applier:
         self.sessions = sessions
         self.applied_bytes = 0
         self.queued_bytes = 0
-        self.watch: Callable[[int], None] | None = None
-        """If set, it is called after each change of the object, with the index of its entry."""
+        self.watch: Callable[[int, bool], None] | None = None
+        """If set, it is called after each change, with the arguments of `announce`."""
         self._now = system().monotonic
         self._tasks = tasks
         self._wake = wake
@@ -68,10 +68,10 @@ class Applier:
         """Queue short work for the event loop. It may return a generator of further `Steps`."""
         self._queue.append(work)
 
-    def announce(self, index: int) -> None:
+    def announce(self, index: int, is_restored: bool = False) -> None:
         """Show the changed object to the user's `on_apply`, and to the calls that wait for it."""
         if self.watch is not None:
-            self.watch(index)
+            self.watch(index, is_restored)
         if self._on_apply is not None:
             try:
                 self._on_apply(self.sessions.machine)

@@ -12,6 +12,7 @@ from contextlib import suppress
 from datetime import date, datetime, time, timedelta, timezone, tzinfo
 from decimal import Decimal
 from enum import Enum, Flag
+from functools import cached_property
 from typing import Any, NamedTuple, get_args, get_type_hints
 from uuid import UUID
 from zoneinfo import ZoneInfo
@@ -74,7 +75,14 @@ def _record(kind: Any) -> _Form:
             object.__setattr__(record, name, plain[name] if name in plain else _default(field))
         return record
 
-    return _Form(lambda record: {name: getattr(record, name) for name in fields}, make)
+    def as_plain(record: object) -> object:
+        for name in getattr(record, "__dict__", {}).keys() - fields.keys():
+            if name != "__orig_class__" and type(getattr(kind, name, None)) is not cached_property:
+                lost = f"cannot replicate {kind.__name__}.{name}, which is no field"
+                raise TypeError(f"{lost}; declare it with field(init=False)")
+        return {name: getattr(record, name) for name in fields}
+
+    return _Form(as_plain, make)
 
 
 def _default(field: dataclasses.Field[object]) -> object:
@@ -85,11 +93,17 @@ def _default(field: dataclasses.Field[object]) -> object:
     raise ValueError(f"the new field {field.name} needs a fixed default")
 
 
+def _member_name(member: Enum) -> str:
+    if type(member).__members__.get(member.name) is not member:
+        raise TypeError(f"cannot replicate {member!r}, which its enum does not list")
+    return member.name
+
+
 def _form_of(kind: type) -> _Form | None:
     if issubclass(kind, Flag):
         return _Form(lambda member: member.value, kind)
     if issubclass(kind, Enum):
-        return _Form(lambda member: member.name, kind.__members__.__getitem__)
+        return _Form(_member_name, kind.__members__.__getitem__)
     return _record(kind) if dataclasses.is_dataclass(kind) else _STANDARD.get(kind)
 
 
@@ -134,5 +148,5 @@ class Declared:
             raise Unreadable(f"a value of the undeclared type {name!a:.80}")
         try:
             return self.forms[self._by_name[name]].make(plain)
-        except (ValueError, LookupError) as error:
-            raise Unreadable(f"a {name} that does not fit its class ({error!s:.200})") from error
+        except Exception as error:  # it must not pass for an exception of `apply`
+            raise Unreadable(f"a {name} that cannot be made here ({error!s:.200})") from error

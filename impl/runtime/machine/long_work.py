@@ -40,7 +40,7 @@ class LongWork(Generic[T]):
         if not self._outcome.done():
             try:
                 self._outcome.set_result(self._work())
-            except Exception as error:
+            except BaseException as error:
                 self._outcome.set_exception(error)
 
     def result(self) -> T:

@@ -230,13 +230,11 @@ class Sessions:
     def _note_failure(self, error: BaseException, index: int, done: _Done) -> None:
         """An exception is a command's outcome, unless other nodes may well not have raised it."""
         if isinstance(error, Unreadable):
-            raise self._outdated(f"index {index}", error) from None
+            raise self._outdated(f"index {index}", error, f", or {self._way_past(index)}") from None
         if isinstance(error, GeneratorExit | KeyboardInterrupt):
             raise error
         if isinstance(error, MemoryError) or not isinstance(error, Exception):
-            skip = f'skip=["{entries.name(index, self._entry)}"]'
-            way_past = f"if it stops a majority, start every node with {skip}"
-            error.add_note(f"apply raised this at index {index}; {way_past}")
+            error.add_note(f"apply raised this at index {index}; {self._way_past(index)}")
             raise error
         is_skipped = type(error) is _Skipped
         text = _SKIPPED if is_skipped else f"apply raised {_described(error)}"
@@ -245,9 +243,13 @@ class Sessions:
         failure.error.__cause__ = None if is_skipped else error
         done.add(failure, text, outcomes.of_error(error))
 
-    def _outdated(self, place: str, error: Unreadable) -> Outdated:
+    def _way_past(self, index: int) -> str:
+        skip = f'skip=["{entries.name(index, self._entry)}"]'
+        return f"if it stops a majority, start every node with {skip}"
+
+    def _outdated(self, place: str, error: Unreadable, other_fix: str = "") -> Outdated:
         fix = f"declare it in {type(self.machine).__name__}.replicated_types as the writer did"
-        return Outdated(f"{place} holds {error}; {fix}")
+        return Outdated(f"{place} holds {error}; {fix}{other_fix}")
 
     def _record(self, checksum: int) -> None:
         self.digests.add(checksum)
@@ -305,6 +307,7 @@ class Sessions:
         self._clients = Clients()
         if rest:
             self._use(rest[0], place)
+        if len(rest) > 1:
             self._clients.restore(rest[1])
         mark = Mark(*sessions.pop(_MARK, (index, index, 0)))
         if mark.index != index:  # an earlier release has carried it over from an older snapshot

@@ -13,7 +13,7 @@ from typing import Any
 
 from msgspec import msgpack
 
-from impl.runtime.machine.declared import Declared
+from impl.runtime.machine.declared import Declared, Unreadable
 
 MAX_DEPTH = 64
 """For commands. Far below Python's limit, so that every node can decode what one has encoded."""
@@ -60,6 +60,15 @@ class Codec:
             return encode_unchecked(self._prepared(value, SCALARS, depth))
         except OverflowError:  # rare, so only now look at each integer
             return encode_unchecked(self._prepared(value, _SCALARS_BUT_INT, depth))
+
+    def encode_checked(self, value: object) -> bytes:
+        """The same, with a trial of reading it. In the log, an unreadable value stops all nodes."""
+        data = self.encode(value)
+        try:
+            self.decode(data)
+        except Unreadable as error:
+            raise ValueError(f"cannot replicate {error}") from None
+        return data
 
     def _prepared(self, value: Any, plain: frozenset[type], room: int) -> object:
         """The value, with extensions in place of what MessagePack lacks."""

@@ -32,7 +32,7 @@ _MAGIC = b"IONIAN"
 _PREAMBLE = _MAGIC + VERSION.to_bytes(2, "little")
 _HEADER = struct.Struct("<II")
 _PONG_PAUSE = 0.05
-"""Seconds between two answers to a frame that is still arriving."""
+"""Seconds between two answers to bytes that arrive. Pings may wait far behind those."""
 
 
 class BadPeer(ConnectionError):
@@ -48,6 +48,7 @@ class Connection(asyncio.BufferedProtocol):
         self.remote = ""
         self.queued = 0
         """The bytes that wait here for room in the transport."""
+        self.max_queue = MAX_QUEUE
         self.is_full = False
         self.silence = 0
         """The pings since the last byte has arrived."""
@@ -88,7 +89,7 @@ class Connection(asyncio.BufferedProtocol):
         if self._is_paused:
             self._queue.append(data)
             self.queued += len(data)
-            self.is_full = self.queued >= MAX_QUEUE
+            self.is_full = self.queued >= self.max_queue
         else:
             self._transport.write(data)
 
@@ -230,8 +231,8 @@ class Connection(asyncio.BufferedProtocol):
                 self.close(error)
         if self._buffer:
             self._is_amid_frame = True
-            if now >= self._next_pong_at:
-                self._pong()
+        if now >= self._next_pong_at:
+            self._pong()
 
     def connection_lost(self, exc: Exception | None) -> None:
         """The connection has ended."""

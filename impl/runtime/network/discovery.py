@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from impl.runtime.errors import NotApplied
 from impl.runtime.network.endpoints import TLS, Endpoints
 from impl.runtime.network.frames import Description, Greeting
-from impl.runtime.roster import Roster
+from impl.runtime.roster import LEVEL, Roster
 
-_STRANGER = Roster("", (), "", 1, 0, {}, {}, version=1)
+_STRANGER = Roster("", (), "", 1, 0, {}, {}, level=LEVEL)
 """A node answers a roster without founders, and keeps nothing of it."""
 
 
@@ -33,7 +33,7 @@ class Visit:
 
     roster: Roster
     status: bytes | None
-    """As JSON. None from a node of the first release."""
+    """As JSON. None from a node of an earlier release."""
 
 
 async def visit(address: str, endpoints: Endpoints, timeout: float) -> Visit:
@@ -43,7 +43,7 @@ async def visit(address: str, endpoints: Endpoints, timeout: float) -> Visit:
         with closing(await endpoints.dial(address, timeout)) as connection:
             connection.send(Greeting(_STRANGER, _STRANGER.node, has_log=False))
             roster = (await connection.receive(Greeting, timeout)).roster
-            if roster.is_first_release:
+            if roster.is_earlier_release:
                 return Visit(roster, None)
             return Visit(roster, (await connection.receive(Description, timeout)).status)
     except OSError as error:

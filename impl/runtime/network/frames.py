@@ -90,11 +90,11 @@ class Report(_Frame, tag=8):
 
 
 class Ping(_Frame, tag=9):
-    """Asks for a Pong. This frame and the next six are unknown to the first release."""
+    """Asks for a Pong. This frame and the next six are unknown to earlier releases."""
 
 
 class Pong(_Frame, tag=10):
-    """The answer to a Ping, and to the bytes of a frame that takes long to arrive."""
+    """The answer to a Ping, and now and then to any bytes that arrive."""
 
     trouble: str
     """Why the sender is of no use although it answers; else empty."""
@@ -125,7 +125,7 @@ class GiveTurn(_Frame, tag=14):
 
 
 class Description(_Frame, tag=15):
-    """The sender's `Status` as JSON. It follows the greeting to a stranger with a version."""
+    """The sender's `Status` as JSON. It follows the greeting to a stranger of this release."""
 
     status: bytes
 

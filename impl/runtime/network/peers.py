@@ -128,10 +128,10 @@ class Peers:
             return None
         return link.answered_at if link.connection is None else link.connection.heard_at
 
-    def is_first_release(self, peer: int) -> bool:
-        """Whether a peer may run 195e72b9, and so must get no newer frame."""
+    def is_earlier_release(self, peer: int) -> bool:
+        """Whether a peer may run an earlier release, and so must get no newer frame."""
         link = self._links.get(peer)
-        return link is None or link.roster is None or link.roster.is_first_release
+        return link is None or link.roster is None or link.roster.is_earlier_release
 
     def sending_long(self) -> Iterator[int]:
         """The peers from which a part of a frame has arrived since the last call."""
@@ -220,7 +220,7 @@ class Peers:
         while True:
             await asyncio.sleep(pause)
             for peer, link in self._links.items():
-                if link.connection is None or self.is_first_release(peer):
+                if link.connection is None or self.is_earlier_release(peer):
                     continue
                 link.connection.ping()
                 if link.connection.silence > max(_DEAD, _LEAST_LIFE / pause):
@@ -254,7 +254,7 @@ class Peers:
             peer = greeting.roster.node
             connection.send(self._admission.greeting(peer))
             if not greeting.roster.founders:  # a stranger or a new node, which only asks
-                if not greeting.roster.is_first_release:
+                if not greeting.roster.is_earlier_release:
                     connection.send(Description(self._handlers.describe()))
                 return
             self._admission.admit(greeting)
@@ -273,7 +273,7 @@ class Peers:
 
     def _welcome(self, connection: Connection, greeting: Greeting) -> None:
         roster = greeting.roster
-        connection.trust(None if roster.is_first_release else self._handlers.trouble)
+        connection.trust(None if roster.is_earlier_release else self._handlers.trouble)
         earlier = self._accepted.get((roster.node, greeting.for_snapshot))
         if earlier is not None:
             earlier.close()

@@ -19,6 +19,8 @@ _OWN_SHARE = 0.9
 _RENEWALS = 4
 """In each period."""
 _PAUSE = 0.05
+_GRACE = 1.0
+"""Seconds that a call to the cluster may last beyond the caller's timeout, which may be 0."""
 
 
 @dataclass(frozen=True)
@@ -46,11 +48,11 @@ class Claims:
             check_seconds("timeout", timeout)
         now = system().monotonic
         deadline = now() + timeout
-        patience = math.inf if math.isinf(timeout) else None
         while True:
+            patience = max(deadline - now(), 0) + _GRACE
             chance = Chance(*await self._access.ask("chance", *self._place, timeout=patience))
             if chance.is_free or chance.seconds_left <= 0:
-                if claim := await self._try(chance, patience):
+                if claim := await self._try(chance, deadline):
                     return claim
             elif (left := min(chance.seconds_left, deadline - now())) > 0:
                 await self._wait(chance, left)
@@ -60,10 +62,11 @@ class Claims:
                 state = "is held" if kind == LOCK else "is empty"
                 raise NotApplied(f"timed out: the {kind} {name!r} {state}")
 
-    async def _try(self, chance: Chance, timeout: float | None) -> Claim | None:
+    async def _try(self, chance: Chance, deadline: float) -> Claim | None:
         command: tuple[object, ...] = ("claim", *self._place, self._seconds)
         if chance.seconds_left <= 0:
             command = ("replace", *self._place, self._seconds, chance.token, chance.renewals)
+        timeout = max(deadline - system().monotonic(), 0) + _GRACE
         sent_at = system().uptime()
         token = await self._access.do(*command, timeout=timeout)
         # If the answer was slow, as across an election, too little of the time is left.
@@ -71,7 +74,7 @@ class Claims:
             sent_at = system().uptime()
             if not await self._access.do("renew", *self._place, token, timeout=timeout):
                 return None
-            if system().uptime() - sent_at > self._seconds / 2 and timeout is None:
+            if system().uptime() - sent_at > self._seconds / 2 and system().monotonic() > deadline:
                 raise NotApplied(f"the cluster is too slow for a claim of {self._seconds:g} s")
         return Claim(token, sent_at) if token else None
 
@@ -92,9 +95,10 @@ class Claims:
         """End it. An item that is not done goes back. False if it had ended already."""
         return bool(await self._access.do("end", *self._place, token, is_done, timeout=timeout))
 
-    async def item(self, token: int) -> bytes | None:
+    async def item(self, token: int, timeout: float) -> bytes | None:
         """Read, and not the result of a command: a large result does not survive a failover."""
-        item: bytes | None = await self._access.ask("item", *self._place, token)
+        question = ("item", *self._place, token)
+        item: bytes | None = await self._access.ask(*question, timeout=timeout + _GRACE)
         return item
 
     @asynccontextmanager

@@ -102,7 +102,7 @@ class Queue(_Values[T]):
         data = None
         while data is None:  # None if the claim has expired meanwhile
             claim = await claims.take(timeout)
-            data = await claims.item(claim.token)
+            data = await claims.item(claim.token, timeout)
         async with claims.kept(claim):
             yield self._value(data)
 

@@ -123,7 +123,7 @@ class Compaction:
     def _restored(self) -> None:
         self._restores -= 1
         self._hooks.restored()
-        self._applier.announce(self._applier.applied_index)
+        self._applier.announce(self._applier.applied_index, is_restored=True)
 
     # --- Taking
 

@@ -109,8 +109,8 @@ class Comparison:
         if roster.life > self._lives[peer]:
             self._lives[peer] = roster.life
             self._partners.pop(peer, None)
-            has_digests = not roster.is_first_release
-            if has_digests:
+            has_digests = roster.version > 0
+            if has_digests:  # an earlier release closes the connection at a frame it does not know
                 self._partners[peer] = _Partner()
             self.tally.meet(peer, has_digests)
             self._counted = None

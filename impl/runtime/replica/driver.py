@@ -220,7 +220,8 @@ class Driver:
 
     def trouble(self) -> str:
         """Why this node is of no use to its peers, although it runs; empty if it is."""
-        is_hung = self.writer.busy_for() > 2 * max(self.settings.election_timeout, 1)
+        busy_for = max(self.writer.busy_for(), self.log.folder.busy_for())
+        is_hung = busy_for > 2 * max(self.settings.election_timeout, 1)
         return "its disk does not finish a write" if is_hung else ""
 
     def obstacle(self) -> str:
@@ -305,16 +306,16 @@ class Driver:
             self.peers.send(node, frame)
 
     def _ask_leader(self, frame: frames.Inquiry | frames.AskTurn) -> bool:
-        """False if the leader is of the first release. If there is none, the frame is lost."""
+        """False if the leader is of an earlier release. If there is none, the frame is lost."""
         leader = self.node.leader
         if leader is None:
             return True
         self._send_new(leader, frame)
-        return leader not in self.admission.met or not self.admission.met[leader].is_first_release
+        return leader not in self.admission.met or not self.admission.met[leader].is_earlier_release
 
     def _send_new(self, node: int, frame: frames.Frame) -> None:
-        """Send a frame that the first release does not know."""
-        if node == self.id or not self.peers.is_first_release(node):
+        """Send a frame that earlier releases do not know."""
+        if node == self.id or not self.peers.is_earlier_release(node):
             self.send(node, frame)
 
     def receive(self, peer: int, frame: frames.Frame) -> None:
@@ -354,6 +355,7 @@ class Driver:
             if type(message) is Proposal:
                 for entry in message.commands:
                     decode_batch(entry)  # in the log, an invalid one would stop every node
+                self.hearing.proposing[message.sender] = None
             self._happen(events.Deliver(self.id, message))
             if type(message) is AppendEntries or type(message) is AppendReply:
                 self.hearing.fresh[message.sender] = message
@@ -464,6 +466,8 @@ class Driver:
         host = self.host
         assert host.writing is not None, "a write has begun"
         committed = host.writing.committed
+        for state in host.writing.read_states:
+            self.reads.locate(state.context, state.read_index)
         self._send(self._handle(events.FinishWrite(self.id)))
         if committed is not None:
             host.completed.clear()

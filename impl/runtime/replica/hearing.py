@@ -25,6 +25,8 @@ class Hearing:
     def __init__(self, node: Raft, peers: Peers, deliver: Callable[[Message], None]) -> None:
         self.fresh: dict[int, AppendEntries | AppendReply] = {}
         """The driver puts here what each peer has sent since the last beat."""
+        self.proposing: dict[int, None] = {}
+        """And here the peers that have sent proposals. Their answers may wait behind many."""
         self._node = node
         self._peers = peers
         self._deliver = deliver
@@ -40,7 +42,7 @@ class Hearing:
 
     def beat(self) -> None:
         """Take messages again, and count the silence of followers."""
-        for peer in list(self._peers.sending_long()):
+        for peer in dict.fromkeys([*self._peers.sending_long(), *self.proposing]):
             last = self._last.get(peer)
             if peer not in self.fresh and last and last.term == self._node.current_term:
                 self._deliver(last)
@@ -48,3 +50,4 @@ class Hearing:
         self._unanswered = Counter({peer: self._unanswered[peer] + 1 for peer in silent})
         self._last |= self.fresh
         self.fresh.clear()
+        self.proposing.clear()

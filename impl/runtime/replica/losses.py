@@ -21,7 +21,7 @@ from impl.runtime.replica.settings import ELECTION_TICKS
 
 _ASK_TICKS = ELECTION_TICKS // 2
 _GUESS_TICKS = 2 * ELECTION_TICKS
-"""A leader of the first release cannot be asked. After so many ticks, its log should have come."""
+"""A leader of an earlier release cannot be asked. After so many ticks, its log should have come."""
 _READ_BYTES = 1 << 20
 
 

@@ -1,6 +1,10 @@
 """The reads of this replica's callers. All that wait at one moment share one round of Raft.
 
 The answer to a linearizable read is held until the comparison has confirmed the state that it saw.
+
+A call of `wait_for` watches the object at once, since a change may come and go before its round
+is confirmed. But the object may be behind then. So what it saw counts only if it was still true
+at the round's index, or later.
 """
 
 from __future__ import annotations
@@ -11,6 +15,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from enum import Enum, auto
 from functools import partial
+from itertools import takewhile
 from typing import Any
 
 from impl.runtime.errors import NotApplied, Overloaded
@@ -32,6 +37,16 @@ class Kind(Enum):
     AT_ONCE = auto()
 
 
+@dataclass(slots=True)
+class _Sighting:
+    """The last true answer before a round was confirmed."""
+
+    value: object
+    index: int
+    ended_at: int | None = None
+    """It was true until a command of this entry."""
+
+
 @dataclass(slots=True, eq=False)
 class _Read:
     query: Callable[[Any], object]
@@ -42,6 +57,9 @@ class _Read:
     """That of the state which the query saw."""
     value: object = None
     error: Exception | None = None
+    round_index: int | None = None
+    is_confirmed: bool = False
+    sighting: _Sighting | None = None
 
 
 class Reads:
@@ -87,6 +105,8 @@ class Reads:
         self._pending[read] = None
         if kind is Kind.LINEARIZABLE or kind is Kind.WAITING:
             self.waiting.append(read)
+            if kind is Kind.WAITING:
+                self._applier.then(partial(self._watch_early, read))
         elif kind is Kind.STALE and self.early is not None:
             self.early.append(read)
         else:
@@ -113,29 +133,68 @@ class Reads:
 
     def confirm(self, context: bytes) -> None:
         """The applier has all that a round must see. That is enough for earlier rounds, too."""
-        life, _, number = context.partition(b".")
-        if life != b"%d" % self._life or not number.isdigit():
-            return
-        while self._rounds and (first := next(iter(self._rounds))) <= int(number):
-            for read in self._rounds.pop(first):
+        for number in self._rounds_up_to(context):
+            for read in self._rounds.pop(number):
                 self._applier.then(partial(self._run, read))
 
+    def locate(self, context: bytes, index: int) -> None:
+        """The leader has named the index of a round. It may not be applied yet."""
+        for number in self._rounds_up_to(context):
+            for read in self._rounds[number]:
+                if read.round_index is None:
+                    read.round_index = index
+
+    def _rounds_up_to(self, context: bytes) -> list[int]:
+        life, _, last = context.partition(b".")
+        if life != b"%d" % self._life or not last.isdigit():
+            return []
+        return list(takewhile(int(last).__ge__, self._rounds))
+
+    def _watch_early(self, read: _Read) -> None:
+        if not read.result.done():
+            self._watch(read)
+            self._look_early(read, self._applier.applied_index, is_restored=False)
+
+    def _watch(self, read: _Read) -> None:
+        self.watching[read] = None
+        self._applier.watch = self._notice_change
+
+    def _look_early(self, read: _Read, index: int, is_restored: bool) -> None:
+        """An error does not count yet: it may come from a state before the call."""
+        self._ask_object(read)
+        sighting = read.sighting
+        if read.value is not None:
+            read.sighting = _Sighting(read.value, index)
+        elif sighting is not None and sighting.ended_at is None:
+            sighting.ended_at = sighting.index if is_restored else index
+
+    def _has_seen(self, read: _Read) -> bool:
+        """Whether an early answer counts. If so, it becomes the call's answer."""
+        sighting, read.sighting = read.sighting, None
+        if sighting is None or read.round_index is None:
+            return False
+        if (sighting.ended_at or 0) <= read.round_index:
+            return False
+        read.value, read.error, read.index = sighting.value, None, sighting.index
+        return True
+
     def _run(self, read: _Read) -> Steps:
+        read.is_confirmed = True
+        self.watching.pop(read, None)
         if read.result.done():
             self._pending.pop(read, None)
             return
         read.index = self._applier.applied_index
         if self._has_lease:  # waiting for the peers would cost the round trip that it saves
             read.index = self._comparison.doubted_index()
-        is_answered = self._ask_object(read)
+        is_answered = self._has_seen(read) or self._ask_object(read)
         if type(read.value) is LongWork:
             yield read.value
             _record(read, read.value.result)
         if is_answered:
             self._hand_out(read)
         else:
-            self.watching[read] = None
-            self._applier.watch = self._notice_change
+            self._watch(read)
 
     def _ask_object(self, read: _Read) -> bool:
         """Run the query. False if the call must wait for a change."""
@@ -146,9 +205,11 @@ class Reads:
         _record(read, partial(read.query, machine))
         return True
 
-    def _notice_change(self, index: int) -> None:
+    def _notice_change(self, index: int, is_restored: bool) -> None:
         for read in list(self.watching):
-            if read.result.done() or self._ask_object(read):
+            if not read.is_confirmed:
+                self._look_early(read, index, is_restored)
+            elif read.result.done() or self._ask_object(read):
                 del self.watching[read]
                 read.index = index
                 self._hand_out(read)
@@ -207,7 +268,7 @@ class Reads:
                 del self._rounds[number]
 
     def _remark(self, read: _Read) -> str:
-        if read in self.watching:
+        if read in self.watching and read.is_confirmed:
             return "; the query has not become true"
         if read.kind is Kind.STALE and self.early is not None:
             fix = "wait for a leader, or stop the node and call ionian.salvage"

@@ -175,7 +175,7 @@ class Replica(Generic[M]):
         try:
             data = values.encode(command)
         except values.UndeclaredType:
-            data = self._codec.encode(command)
+            data = self._codec.encode_checked(command)
         else:
             if version == 1:
                 result = driver.commands.add(entries.check_size(data), seconds, entries.UNVERSIONED)
@@ -337,7 +337,9 @@ class Replica(Generic[M]):
         driver = self._running()
         check_number("a node's id", node)
         self._check_known(driver, node)
-        self._check_address(driver, node, address)
+        # Nodes that do not answer may have moved too, as when two swap their addresses.
+        silent = filter(driver.hearing.problem, driver.node.members.nodes)
+        self._check_address(driver, node, address, *silent)
         await changes.move_member(driver, node, address, driver.now() + self._seconds(timeout))
 
     # --- Checks
@@ -355,13 +357,13 @@ class Replica(Generic[M]):
         if node not in members and not driver.peers.address(node):
             raise ValueError(f"node {node} was never a member; the members are {members}")
 
-    def _check_address(self, driver: Driver, node: int, address: str, leaving: int = 0) -> None:
+    def _check_address(self, driver: Driver, node: int, address: str, *leaving: int) -> None:
         if self._settings.members is None:
             fix = f'start it with members={{{driver.id}: "HOST:PORT"}}'
             raise ValueError(f"this node has no address; {fix}")
         self._settings.dialing.endpoints.parse(address)
         for member in driver.host.applied_members.nodes:
-            if member not in (node, leaving) and address == driver.peers.address(member):
+            if member not in (node, *leaving) and address == driver.peers.address(member):
                 raise ValueError(f"{address} is the address of node {member}; choose another one")
 
     def _introduce(self, driver: Driver, node: int, address: str, leaving: int = 0) -> None:

@@ -31,6 +31,9 @@ from impl.runtime.tasks import logger
 MAX_CLIENTS = 1000
 MAX_CALLS = 4096
 """Those of one client that wait."""
+MAX_BACKLOG = 16 << 20
+"""Bytes of answers that wait for one client. Beyond that, it must ask again later."""
+_MAX_QUEUE = 256 << 20
 MAX_ANSWER = MAX_FRAME - 100
 _IDLE = 30.0
 """Seconds after which a client that has sent not even a ping counts as gone."""
@@ -107,6 +110,10 @@ class _Guest:
         self._trouble = trouble
         self._codec = driver.applier.sessions.codec
         self._calls: dict[int, asyncio.Future[Any]] = {}
+        self._sizes: dict[int, int] = {}
+        """Of the answers to reads that are computed, and not sent yet."""
+        self._computed = 0
+        connection.max_queue = _MAX_QUEUE
 
     def handle(self, frame: Frame) -> None:
         if isinstance(frame, Cancel):
@@ -127,12 +134,17 @@ class _Guest:
                 raise Stopped(trouble)
             if len(self._calls) >= MAX_CALLS:
                 raise Overloaded(f"{MAX_CALLS} calls of this client wait; start fewer at once")
+            self._check_backlog()
             result = self._submit(frame) if isinstance(frame, Submit) else self._query(frame)
         except Exception as error:  # from bytes of any kind
             self._fail(frame.call, error)
         else:
             self._calls[frame.call] = result
             result.add_done_callback(partial(self._end, frame.call, isinstance(frame, Query)))
+
+    def _check_backlog(self) -> None:
+        if self._connection.queued + self._computed > MAX_BACKLOG:
+            raise Overloaded("large answers wait for this client")
 
     def _submit(self, frame: Submit) -> asyncio.Future[Any]:
         if not frame.oldest <= frame.number < frame.oldest + clients.WINDOW:
@@ -152,11 +164,17 @@ class _Guest:
             return self._codec.encode(answer, values.MAX_STATE_DEPTH)
 
         def query(machine: Any) -> object:
+            if not frame.waits:
+                self._check_backlog()
             answer = machine.query(question)
             if type(answer) is LongWork:
                 return LongWork(lambda: encoded(answer.result()))
-            is_awaited = frame.waits and not answer
-            return None if is_awaited else encoded(answer)
+            if frame.waits:
+                return encoded(answer) if answer else None
+            data = encoded(answer)
+            self._computed += len(data) - self._sizes.get(frame.call, 0)
+            self._sizes[frame.call] = len(data)
+            return data
 
         kind = Kind.WAITING if frame.waits else Kind.LINEARIZABLE
         result = self._driver.reads.add(query, frame.timeout, kind)
@@ -165,6 +183,7 @@ class _Guest:
 
     def _end(self, call: int, is_encoded: bool, result: asyncio.Future[Any]) -> None:
         del self._calls[call]
+        self._computed -= self._sizes.pop(call, 0)
         if result.cancelled():
             return
         try:
@@ -188,6 +207,6 @@ class _Guest:
         self._send(Answer(call, outcome, described(error)[:2000].encode(errors="replace")))
 
     def _send(self, answer: Answer) -> None:
-        if self._connection.is_full:  # the client asks again on a new connection
+        if self._connection.is_full:  # the client does not read
             self._connection.close()
         self._connection.send(answer)

@@ -20,7 +20,7 @@ _LONGEST = 60.0
 
 
 class Turn:
-    """A node's own turn. `ask` returns False if the leader is of the first release."""
+    """A node's own turn. `ask` returns False if the leader is of an earlier release."""
 
     def __init__(self, ask: Callable[[AskTurn], bool]) -> None:
         self.stage: Literal["waits", "takes", "done"] = "done"
@@ -66,6 +66,8 @@ class Turns:
         self._send = send
         self._now = system().monotonic
         self._holder: _Holder | None = None
+        self._overdue: set[int] = set()
+        """Those whose snapshot has lasted too long. It gets no second turn."""
         self._heard_at: dict[int, float] = {}
         """Of the holder and of those that wait, in the order of their first request."""
 
@@ -74,12 +76,16 @@ class Turns:
         now = self._now()
         if request.stage == "done":
             self._heard_at.pop(node, None)
-        elif request.stage == "waits" or self._holder is None or self._holder.node == node:
+        elif request.stage == "waits":
+            self._overdue.discard(node)
+            self._heard_at[node] = now
+        elif node not in self._overdue and (self._holder is None or self._holder.node == node):
             self._heard_at[node] = now
         self._heard_at = {n: at for n, at in self._heard_at.items() if now - at < self._lapse}
         holder = self._holder
         if holder and (holder.node not in self._heard_at or now - holder.since > _LONGEST):
-            self._heard_at.pop(holder.node, None)
+            if self._heard_at.pop(holder.node, None) is not None:
+                self._overdue.add(holder.node)
             holder = self._holder = None
         if holder is None and self._heard_at:
             is_running = request.stage == "takes" and node in self._heard_at  # by an earlier leader

@@ -57,6 +57,6 @@ class Versions:
             # Version 1 must work in a new cluster of which only a majority has started.
             unknown = f"node {peer} has not told its version ({self._problem(peer)})"
             return "" if version == 1 else unknown
-        if roster.is_first_release:
-            return f"node {peer} has an earlier release"
-        return f"node {peer} has version {roster.version}" if roster.version < version else ""
+        if roster.version < version and version > 1:
+            return f"node {peer} has version {max(roster.version, 1)}"
+        return f"node {peer} has an earlier release" if roster.is_earlier_release else ""

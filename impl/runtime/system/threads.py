@@ -7,17 +7,20 @@ main thread has returned.
 from __future__ import annotations
 
 import asyncio
+import errno
+import os
 from collections.abc import Callable
 from contextlib import suppress
 from contextvars import copy_context
 from queue import SimpleQueue
-from threading import Thread
+from threading import Lock, Thread, current_thread
 from typing import Protocol, TypeAlias, TypeVar
 
 from msgspec import Struct
 
 T = TypeVar("T")
 Done: TypeAlias = Callable[[BaseException | None], None]
+_SPARE = 2
 
 
 class Worker(Protocol):
@@ -28,6 +31,44 @@ class Worker(Protocol):
 
     def end(self) -> None:
         """Release the thread when its work is done."""
+
+
+class _Pool:
+    """Lends threads. While any is lent, it keeps spare ones for a time when none can be started.
+
+    That happens under a limit on processes, and in some Pythons once the main thread has returned.
+    Work then waits for the next thread that is free.
+    """
+
+    def __init__(self) -> None:
+        self._lock = Lock()
+        self._threads = self._lent = 0
+        self._loans = SimpleQueue[Callable[[], None] | None]()
+
+    def lend(self, work: Callable[[], None]) -> None:
+        with self._lock:
+            try:
+                while self._threads < self._lent + 2:
+                    Thread(target=self._serve, daemon=True).start()
+                    self._threads += 1
+            except RuntimeError as error:
+                if not self._threads:
+                    raise OSError(errno.EAGAIN, str(error)) from error
+            self._lent += 1
+            self._loans.put(work)
+
+    def _serve(self) -> None:
+        while work := self._loans.get():
+            work()
+            with self._lock:
+                self._lent -= 1
+                while self._threads > (self._lent + _SPARE if self._lent else 0):
+                    self._threads -= 1
+                    self._loans.put(None)
+
+
+_pool = _Pool()
+os.register_at_fork(after_in_child=_pool.__init__)  # type: ignore[misc]  # a child has no threads
 
 
 class _Job(Struct, gc=False):
@@ -41,7 +82,8 @@ class ThreadWorker:
     def __init__(self, name: str) -> None:
         self._loop = asyncio.get_running_loop()
         self._jobs = SimpleQueue[_Job | None]()
-        Thread(target=self._run, name=name, daemon=True).start()
+        self._name = name
+        _pool.lend(self._run)
 
     def do(self, work: Callable[[], object], done: Done) -> None:
         """Begin the work."""
@@ -52,6 +94,7 @@ class ThreadWorker:
         self._jobs.put(None)
 
     def _run(self) -> None:
+        current_thread().name = self._name
         while job := self._jobs.get():
             outcome = None
             try:

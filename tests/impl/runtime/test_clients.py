@@ -76,6 +76,16 @@ async def test_commands_reads_and_errors(virtual):
 
 
 @in_virtual_time
+async def test_many_large_answers_arrive_at_the_pace_of_the_link(virtual, monkeypatch):
+    monkeypatch.setattr(serving, "MAX_BACKLOG", 300_000)
+    await virtual.found(1, machine=Asked)
+    client = virtual.client()
+    await client.submit(bytes(100_000))
+    virtual.network.rate = 2e6
+    assert await virtual.timed(asyncio.gather(*(client.read(0) for _ in range(40)))) < 2.5
+
+
+@in_virtual_time
 async def test_what_a_member_cannot_read_never_reaches_the_log(virtual):
     await virtual.found()
     with pytest.raises(ValueError, match="undeclared type"):

@@ -119,6 +119,25 @@ def test_an_undeclared_type_is_refused(value):
             attempt(value)
 
 
+class Open(enum.IntEnum):
+    KNOWN = 1
+
+    @classmethod
+    def _missing_(cls, value):
+        member = int.__new__(cls, value)
+        member._name_, member._value_ = "UNKNOWN", value
+        return member
+
+
+def test_what_would_not_come_back_is_refused():
+    with pytest.raises(TypeError, match="its enum does not list"):
+        Codec([Open]).encode(Open(9))
+    value = Doubled(1)
+    value.derived = 2
+    with pytest.raises(TypeError, match=r"Doubled.derived, which is no field"):
+        CODEC.encode(value)
+
+
 @pytest.mark.parametrize(
     ("types", "message"),
     [

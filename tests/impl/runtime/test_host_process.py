@@ -24,6 +24,7 @@ from ionian import (
     Copy,
     DiskError,
     Diverged,
+    LongWork,
     NotApplied,
     OutcomeUnknown,
     Replica,
@@ -40,8 +41,11 @@ def poisoned(error):
     class Poisoned(Journal):
         def apply(self, command):
             if command == "poison":
-                raise error
+                return LongWork(self.fail) if error is Fatal else self.fail()
             return super().apply(command)
+
+        def fail(self):
+            raise error
 
     return Poisoned
 
@@ -169,6 +173,18 @@ async def test_the_turn_of_a_failed_node_lapses(virtual, fault):
     assert taking.exception()
 
 
+@in_virtual_time
+async def test_a_snapshot_that_never_ends_holds_the_others_up_only_once(virtual):
+    await virtual.found()
+    await virtual[2].submit(1)
+    virtual.node(2).replica._driver._turn.give_back = lambda: None
+    await virtual[2].snapshot()
+    for seconds in (60, 0):
+        await virtual[1].submit(2)
+        assert await virtual.timed(virtual[3].snapshot()) == pytest.approx(seconds, abs=1)
+        await asyncio.sleep(1)
+
+
 @with_cluster
 async def test_an_object_that_hands_over_a_copy_goes_on_at_once(cluster, monkeypatch):
     class Copying(Journal):
@@ -272,6 +288,29 @@ async def test_names_are_resolved_while_the_program_keeps_the_default_pool_busy(
     await cluster[1].submit(1)
     assert not busy.done()
     may_end.set()
+
+
+@with_cluster
+async def test_a_node_goes_on_while_no_thread_can_be_started(cluster, monkeypatch):
+    def refuse(_):
+        raise RuntimeError("can't start new thread")
+
+    await cluster.start(1, 2, 3)
+    monkeypatch.setattr(threading.Thread, "start", refuse)
+    await cluster[1].submit(1)
+    assert all(await asyncio.gather(*(replica.snapshot() for replica in cluster.values())))
+    await cluster.kill(1, 2, 3)
+
+
+@with_cluster
+async def test_a_disk_that_hangs_within_a_snapshot_is_reported(cluster, monkeypatch):
+    replica, may_end = await cluster.start(1, members=None), threading.Event()
+    await replica.submit(1)
+    monkeypatch.setattr(os, "fdatasync", lambda _: may_end.wait(PATIENCE))
+    taking = asyncio.create_task(replica.snapshot())
+    assert "does not finish a write" in await until(lambda: replica.status().error)
+    may_end.set()
+    await taking
 
 
 class Shortage:

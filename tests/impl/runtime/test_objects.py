@@ -126,6 +126,15 @@ async def test_a_holder_that_is_cut_off_stops_before_the_next_one_begins(virtual
 
 
 @in_virtual_time
+async def test_a_timeout_holds_at_a_node_that_is_cut_off(virtual):
+    home, _ = await homes(virtual, by_client=False)
+    virtual.cut(2)
+    taking = home.run(lambda home: Lock(home, "lock").acquire(timeout=1))
+    assert await virtual.timed(asyncio.wait([taking])) < 2.1
+    assert type(taking.exception()) is NotApplied
+
+
+@in_virtual_time
 async def test_a_lock_outlives_a_restart_of_all_nodes(virtual):
     client, _ = await homes(virtual, by_client=True)
     old = await client.run(lambda home: Lock(home, "lock").acquire())

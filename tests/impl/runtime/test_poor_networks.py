@@ -70,6 +70,22 @@ async def test_a_node_catches_up_over_a_slow_link(virtual, by_snapshot):
 
 
 @in_virtual_time
+async def test_small_whole_frames_are_signs_of_life_too(virtual, monkeypatch):
+    """TLS never shows a part of a small frame."""
+    monkeypatch.setattr(connection.Connection, "was_amid_frame", lambda _: False)
+    await virtual.found(machine=Counting)
+    virtual.kill(3)
+    term, virtual.network.rate, calls = virtual.status(1).term, 50_000, []
+    for _ in range(100):
+        calls.append(virtual[2].submit(bytes(2000)))
+        await asyncio.sleep(0.002)
+    while not calls[-1].done():
+        assert (virtual.status(1).role, set(virtual.status(1).unreachable)) == ("leader", {3})
+        await asyncio.sleep(0.1)
+    assert virtual.status(1).term == term
+
+
+@in_virtual_time
 async def test_a_full_queue_wastes_little_of_a_slow_link(virtual, monkeypatch):
     monkeypatch.setattr(connection, "MAX_QUEUE", 300_000)
     await virtual.found(machine=Counting, snapshot_bytes=10**9)

@@ -24,6 +24,32 @@ async def test_wait_for_sees_a_state_that_lasts_for_one_command_of_a_batch(virtu
     assert virtual.status(2).pending == 0
 
 
+@pytest.mark.parametrize("n", [1, 2])
+@in_virtual_time
+async def test_wait_for_sees_a_change_that_comes_and_goes_right_after_the_call(virtual, n):
+    await virtual.found()
+    for length in range(0, 40, 2):
+        unchanged, changed = (
+            virtual[n].wait_for(lambda journal, k=k: len(journal.items) == k, timeout=1)
+            for k in (length, length + 1)
+        )
+        await asyncio.gather(virtual[n].submit("comes"), virtual[n].submit("goes"))
+        assert [await unchanged, await changed] == [True, True]
+
+
+@in_virtual_time
+async def test_wait_for_takes_no_state_from_before_the_call(virtual):
+    await virtual.found()
+    await asyncio.gather(*map(virtual[1].submit, range(3)))
+    virtual.kill(2)
+    await virtual.start(2)
+    for call in [
+        virtual[2].wait_for(lambda j, n=n: len(j.items) == n, timeout=3) for n in range(3)
+    ]:
+        with pytest.raises(NotApplied, match="has not become true"):
+            await call
+
+
 @in_virtual_time
 async def test_wait_for_begins_with_a_linearizable_read_and_sees_a_snapshot(virtual):
     await virtual.found()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Iterable
 from contextlib import suppress
 from itertools import count
 from random import Random
@@ -58,6 +58,22 @@ class Load:
         operation = self._invoke(next(self._callers), request)
         return await self._call_within(node, operation, seconds, size=size)
 
+    async def demand_by_client(self, seconds: float) -> str:
+        """The same for a write by a new client, which knows all members."""
+
+        async def write() -> str:
+            while (request := self._requests.draw())[0] in READS:
+                pass
+            operation = self._invoke(next(self._callers), request)
+            command = ((operation.invoked_event, *request), 1, b"")
+            async with self._client(node.id for node in self._nodes.members) as client:
+                return await self._record(operation, client.submit(command, timeout=seconds))
+
+        return await Life(self._world, Computer("client")).spawn(write())
+
+    def _client(self, ids: Iterable[int]) -> Client:
+        return Client([f"node-{n}:{CLIENT_PORT}" for n in ids], insecure=True)
+
     async def _pause(self) -> bool:
         await asyncio.sleep(self._random.expovariate(1 / _THINK))
         return self._is_on
@@ -79,8 +95,7 @@ class Load:
             await self._call_within(node, operation, self._timeout(), version)
 
     async def _remote(self, number: int) -> None:
-        addresses = [f"node-{n}:{CLIENT_PORT}" for n in range(1, len(self._nodes.members) + 4)]
-        async with Client(addresses, insecure=True) as client:
+        async with self._client(range(1, len(self._nodes.members) + 3)) as client:
             while await self._pause():
                 request = self._requests.draw()
                 operation = self._invoke(number, request)

@@ -207,7 +207,11 @@ class _Scenario:
             await self._demand(node, when, seconds=_RECOVERY + slack)
             await self._demand(node, when, seconds=_RECOVERY + slack, write=False)
 
-        await _all([serve(node) for node in nodes])
+        async def serve_client() -> None:
+            if problem := await self._load.demand_by_client(_RECOVERY + slack):
+                raise _Found(f"{when}, the cluster did not serve a client: {problem}")
+
+        await _all([*map(serve, nodes), serve_client()])
         if size:
             await self._demand(self._random.choice(nodes), when, _RECOVERY + slack, size=size)
         node = self._random.choice(nodes)
