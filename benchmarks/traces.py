@@ -18,8 +18,6 @@ from typing import Any
 
 ROOT = Path(__file__).parents[1]
 ETCD = ROOT / "tests/data/etcd/rejectconf+learner-9100273.ndjson.gz"
-_REJECTED = '{"nid":"6","action":"RemoveServer"}'
-_AS_LEARNER = '{"nid":"9","action":"AddLearner"}'
 _TIMED = """
 import pathlib, sys, time
 from model_check.traces.validate import check_trace
@@ -56,6 +54,11 @@ def promote(line: Any) -> None:
     line["event"]["prop"]["cc"]["changes"][0]["action"] = "AddNewServer"
 
 
+def add_learner(line: Any) -> None:
+    """Let a line propose a second learner. Only a message to the first one shows the mistake."""
+    line["event"]["prop"]["cc"]["changes"].append({"nid": "8", "action": "AddLearner"})
+
+
 def print_refusals(own: Path) -> None:
     """Print how much longer it takes to refuse a trace, by the kind of the wrong field."""
     etcd = gzip.decompress(ETCD.read_bytes()).decode().splitlines()
@@ -76,11 +79,7 @@ def print_refusals(own: Path) -> None:
             lambda line: line["event"]["prop"]["cc"]["newconf"].pop(),
         ),
         "etcd's format, a wrong proposal of members": (etcd, "AddLearner", promote),
-        "etcd's format, the same after a rejected proposal of that learner": (
-            [line.replace(_REJECTED, _AS_LEARNER) for line in etcd],
-            "AddLearner",
-            promote,
-        ),
+        "etcd's format, a proposal with one learner too many": (etcd, "AddLearner", add_learner),
     }
     for name, row in rows.items():
         print(f"{name}: refusing takes {refusing(*row, own.parent):.2f} times as long as accepting")

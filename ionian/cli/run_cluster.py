@@ -38,7 +38,7 @@ from model_check.behaviour.explain import shown_place
 from model_check.behaviour.files import write_file
 from model_check.behaviour.itf import Json
 from model_check.behaviour.progress import live
-from model_check.behaviour.verdict import EXIT_STATUS, Judged
+from model_check.behaviour.verdict import EXIT_STATUS, Judged, as_json
 from model_check.behaviour.wording import counted, number
 from model_check.histories import MODELS, History, Operation, Result, check_history
 
@@ -111,7 +111,7 @@ class Run(Judged):
 
     def to_json(self) -> Json:
         """The run as `--json` writes it."""
-        judged = {"verdict": self.verdict, "caveats": [caveat.to_json() for caveat in self.caveats]}
+        judged = {"verdict": self.verdict, "caveats": as_json(self.caveats)}
         if self.result is None:
             error = f"{type(self.error).__name__}: {self.error}"
             return {"seed": self.simulation.seed, **judged, "error": error}

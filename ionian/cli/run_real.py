@@ -31,7 +31,7 @@ from model_check.behaviour.caveats import NOT_COVERED, Caveat, not_covered
 from model_check.behaviour.files import write_file
 from model_check.behaviour.itf import Json
 from model_check.behaviour.progress import live
-from model_check.behaviour.verdict import EXIT_STATUS, Judged
+from model_check.behaviour.verdict import EXIT_STATUS, Judged, as_json
 from model_check.behaviour.wording import counted, number
 from model_check.traces.ionian.merge import merge
 from model_check.traces.validate import check_trace
@@ -94,7 +94,7 @@ class _Run(Judged):
         return {
             "seed": self.seed,
             "verdict": self.verdict,
-            "caveats": [caveat.to_json() for caveat in self.caveats],
+            "caveats": as_json(self.caveats),
             "findings": list(self.findings),
             "history": None if self.history is None else self.history.verdict,
             "trace": None if self.trace is None else self.trace.verdict,

@@ -1,6 +1,7 @@
 """A verdict is printed before the slow work that only serves its report."""
 
 import importlib
+import json
 import time
 from pathlib import Path
 
@@ -99,9 +100,11 @@ def test_the_page_of_a_valid_trace(before, tmp_path):
 def test_a_trace_that_is_checked_to_its_end(before, tmp_path):
     path = tmp_path / "trace"
     assert run(["run", "raft", "--seconds", "1", "--faults", "none", "--trace", str(path)]) == 0
-    lines = path.read_text().splitlines(keepends=True)
-    path.write_text("".join(line for line in lines[:60] if '"send"' not in line))
-    slow = "model_check.traces.ionian.checker:deliver"
+    lines = [json.loads(line) for line in path.read_text().splitlines()[:60]]
+    wrong = next(line for line in lines[30:] if line.get("event") == "receive")
+    wrong["commit_index"] = wrong["last_log_index"] + 1
+    path.write_text("".join(f"{json.dumps(line)}\n" for line in lines))
+    slow = "model_check.traces.ionian.checker:take_as_given"
     status, early, _ = before(slow, ["trace", "validate", path, "--continue"])
     assert (status, early) == (1, f"INVALID  {path}; the report follows")
 

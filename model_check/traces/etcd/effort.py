@@ -6,7 +6,7 @@ about these fails soon. The search therefore repeats about as many lines as the 
 
 A wrong choice about members can stay hidden for long: no line shows the learners, nor a change
 that waits in the log. For such a failure the search goes on, and tries each choice once more.
-It does not if the lines themselves contradict the failing one: then no choice can make the trace valid.
+It does not if other lines rule out the failing one: then no choice can make the trace valid.
 """
 
 from __future__ import annotations
