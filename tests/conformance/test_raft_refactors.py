@@ -155,14 +155,17 @@ def test_a_read_may_be_answered_before_the_commit_index_rises():
     assert answer.read_index > c.hosts[1].node.commit_index
 
 
-def test_a_lease_may_be_renewed_before_the_commit_index_rises():
-    c = Cluster(3, election_ticks=20, pre_vote=False, lease_ticks=4, max_drift=0)
+@pytest.mark.parametrize("voters", [None, (1, 3)], ids=["same members", "other members"])
+def test_a_lease_may_be_renewed_before_the_commit_index_rises(voters):
+    c = Cluster(3, election_ticks=20, pre_vote=False, lease_ticks=4, max_drift=0, spares=0)
     c.pause(5)
     c.elect(1)
     c.pause(5)
     c.propose(1)
     with Replacement("later", "replication.handle_append_reply", keeping("commit_index")).in_place():
         round_trip(c, 1, 2)
+    if voters:
+        c.change_members(1, voters)
     c.read(1)
     c.begin(1)
     (answer,) = c.hosts[1].writing.read_states

@@ -55,18 +55,22 @@ class Acknowledgements:
         self._inherited = inherited
         """The last entry of an earlier term. Copies of those entries decide nothing (Figure 8)."""
         self._held: dict[int, int] = {}
+        self._decided = 0
 
     def note(self, n: int, index: int) -> None:
         """A node has written the log up to an index."""
         self._held[n] = max(self._held.get(n, 0), index)
 
     def decided(self, members: Members) -> int:
-        """The last entry of the leader's term that a quorum holds; 0 if there is none."""
+        """The last entry of the leader's term that a quorum holds; 0 if there is none.
+
+        An entry stays decided when the members change.
+        """
         for index in sorted({*self._held.values()}, reverse=True):
             holders = [n for n, held in self._held.items() if held >= index]
-            if index > self._inherited and is_quorum(members, holders):
-                return index
-        return 0
+            if index > max(self._inherited, self._decided) and is_quorum(members, holders):
+                self._decided = index
+        return self._decided
 
 
 class Reads(reads.Reads):

@@ -145,9 +145,11 @@ class Watch:
     def _follow_reads(self, event: events.Event) -> None:
         reads, view = self._rules.reads, self._view
         reads.highest_commit = max(reads.highest_commit, view.commit_index)
+        if not reads.waiting[event.host] and not self._config.lease_ticks:
+            return
+        self._acknowledgements.note(event.host, self._host.disk.storage.last_index())
+        decided = self._acknowledgements.decided(self._change.members)
         if reads.waiting[event.host]:
-            self._acknowledgements.note(event.host, self._host.disk.storage.last_index())
-            decided = self._acknowledgements.decided(self._change.members)
             reads.highest_commit = max(reads.highest_commit, decided)
             left = -inf if event.now is None else self._lease.left(event.now, view, decided)
             reads.note_leader(event.host, view, self._change.members, left)
