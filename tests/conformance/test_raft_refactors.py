@@ -162,7 +162,8 @@ def test_a_lease_may_be_renewed_before_the_commit_index_rises(voters):
     c.elect(1)
     c.pause(5)
     c.propose(1)
-    with Replacement("later", "replication.handle_append_reply", keeping("commit_index")).in_place():
+    commits_later = Replacement("later", "replication.handle_append_reply", keeping("commit_index"))
+    with commits_later.in_place():
         round_trip(c, 1, 2)
     if voters:
         c.change_members(1, voters)

@@ -12,6 +12,7 @@ import time
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from pathlib import Path
+from subprocess import PIPE
 from urllib.request import ProxyHandler, build_opener
 
 import pytest
@@ -86,7 +87,8 @@ def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path, is_small):
     if is_small:
         run = partial(subprocess.run, cwd=tmp_path, env=environment, text=True, capture_output=True)
         installed = run([programs / "pip", "list", "--format=freeze"]).stdout
-        assert set(re.findall(r"(.*)==", installed)) - {"pip", "setuptools"} == {"ionian", "msgspec"}
+        names = set(re.findall(r"(.*)==", installed))
+        assert names - {"pip", "setuptools"} == {"ionian", "msgspec"}
         everything = "\n".join([*blocks("python"), "test_counter()", *blocks("python", OBJECTS)])
         assert run([programs / "python", "-c", on_free_ports(everything)]).stderr == ""
         refusal = run([programs / "ionian", "list"])
@@ -134,9 +136,10 @@ def test_the_programs(tmp_path, monkeypatch):
 def three_processes(example, most_lines, folder):
     program = on_free_ports((ROOT / "examples" / example).read_text(encoding="utf-8"))
     assert len([line for line in program.splitlines() if line]) <= most_lines
-    options = {"cwd": folder, "env": os.environ | {"PYTHONPATH": str(ROOT)}, "stdout": subprocess.PIPE, "text": True}
+    environment = os.environ | {"PYTHONPATH": str(ROOT)}
+    start = partial(subprocess.Popen, cwd=folder, env=environment, stdout=PIPE, text=True)
     with ExitStack() as stack:
-        nodes = [stack.enter_context(subprocess.Popen([sys.executable, "-c", program, n], **options)) for n in "123"]
+        nodes = [stack.enter_context(start([sys.executable, "-c", program, n])) for n in "123"]
         for node in nodes:
             stack.callback(node.kill)
         yield nodes, re.findall(r"127.0.0.1:\d+", program)

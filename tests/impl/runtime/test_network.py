@@ -75,7 +75,8 @@ async def test_the_queue_of_a_peer_that_does_not_read_is_bounded(cluster):
     with closing(await Endpoints(None, False).dial(cluster.addresses[1], PATIENCE)) as link:
         for _ in range(64):
             link.send(frames.Part(0, bytes(1 << 20)))
-        assert connection.MAX_QUEUE <= link.queued + link._transport.get_write_buffer_size() < connection.MAX_QUEUE + (3 << 20)
+        assert connection.MAX_QUEUE <= link.queued < connection.MAX_QUEUE + (2 << 20)
+        assert link._transport.get_write_buffer_size() < 2 << 20
 
 
 def certified(folder, issuer, trusted, host="127.0.0.1"):

@@ -62,8 +62,8 @@ def test_it_runs_within_another_event_loop():
     ],
 )
 def test_histories_traces_and_progress_are_right(tmp_path, seed, runs, nodes):
-    words = f"run raft --virtual --seed {seed} --runs {runs} --nodes {nodes} --json {tmp_path / 'runs.json'}"
-    assert command(words.split()) == 0
+    words = f"run raft --virtual --seed {seed} --runs {runs} --nodes {nodes}".split()
+    assert command([*words, "--json", str(tmp_path / "runs.json")]) == 0
     done = json.loads((tmp_path / "runs.json").read_text())
     assert {(each["history"], each["trace"]) for each in done} == {("linearizable", "valid")}
     if runs >= 500:
