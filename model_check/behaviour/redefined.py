@@ -72,6 +72,27 @@ def replaced_methods(spec: type[Protocol]) -> tuple[Caveat, ...]:
     return naming("replaced", "replaced by a method of the same name", names)
 
 
+def replaced_helpers(spec: type[Protocol]) -> tuple[Caveat, ...]:
+    """The helpers that a subclass replaces for the steps and properties of its base class.
+
+    That is how a spec is corrected, and also what a clash of names does. So they are only named.
+    Among the shipped specs, a replacement is always meant.
+    """
+    classes = [cls for cls in spec.__mro__ if issubclass(cls, Protocol)]
+    changed = redefinitions(spec)
+    names = []
+    for name, method in reading_of(spec).methods.items():
+        for last, hidden in _replacement(method):
+            if hidden.kind or not (hidden.owner and last.owner):
+                continue
+            own, base = _protocol_of(last.owner, classes), _protocol_of(hidden.owner, classes)
+            is_meant = own is base or own.is_variant or own.__module__.startswith("spec.")
+            is_named = changed is not None and name in changed.names
+            if not is_meant and not is_named and name in _helpers_and_claims(base.ir):
+                names.append(f"{name} of {hidden.owner.__name__}")
+    return naming("replaced", "helpers that a subclass replaces", names, routine=True)
+
+
 def _replacement(method: Definition) -> Iterator[tuple[Definition, Definition]]:
     """The last method of a chain that runs, and the one above it, if there is one."""
     last = next((each for each in method.chain() if not calls_super(each)), None)
@@ -79,8 +100,9 @@ def _replacement(method: Definition) -> Iterator[tuple[Definition, Definition]]:
         yield last, last.above
 
 
-def _lemmas(spec: type[Protocol]) -> set[str]:
-    return {p.name for p in spec.ir.properties if p.topic}
+def _lemmas(spec: type[Protocol]) -> set[tuple[str, ir.Place]]:
+    """The place tells a lemma from one that it replaces."""
+    return {(p.name, p.place) for p in spec.ir.properties if p.topic}
 
 
 def _protocol_of(owner: type, classes: list[type[Protocol]]) -> type[Protocol]:

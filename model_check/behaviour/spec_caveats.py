@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 
 from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
 from model_check.behaviour.no_effect import declared_in_vain
-from model_check.behaviour.redefined import redefinitions, replaced_methods
+from model_check.behaviour.redefined import redefinitions, replaced_helpers, replaced_methods
 from model_check.behaviour.switches import left_out_properties, switches_off
 from spec.language import Protocol, ir
 
@@ -26,7 +26,8 @@ def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
 
 def class_caveats(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat, ...]:
     """What a class declares in vain, replaces or leaves out, given its IR at some switches."""
-    return (*declared_in_vain(spec, switched), *replaced_methods(spec), *_left_out(spec))
+    replaced = (*replaced_methods(spec), *replaced_helpers(spec))
+    return (*declared_in_vain(spec, switched), *replaced, *_left_out(spec))
 
 
 def removed_rules(spec: type[Protocol], without: Collection[str]) -> Iterator[Caveat]:

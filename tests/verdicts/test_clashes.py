@@ -111,6 +111,10 @@ OTHER_PROTOCOL = {
         {"    def free(": LEMMA.replace("trivial", "own") + "\n    def free("},
         f"class Proof(Lock):{RIGHT}{LEMMA}",
     ),
+    "of a spec with a lemma of the same name": (
+        {"    def free(": LEMMA + "\n    def free("},
+        f"class Proof(Lock):{RIGHT}{LEMMA}",
+    ),
 }
 
 
@@ -134,3 +138,16 @@ def test_a_variant_or_a_spec_of_its_own_is_proved(lock):
         str, assert_proved(variant).caveats
     )
     assert prove(find_protocol(f"{lock(WRONG, more=f'class Fixed(Lock):{RIGHT}')}:Fixed"))
+
+
+@pytest.mark.parametrize(
+    ("command", "more"),
+    [
+        ("check", f"class More(Lock):{RIGHT}"),
+        ("induct", f"class More(Lock):{RIGHT}{TRUE}"),
+        ("prove --jobs 1", f"class Fixed(Lock):{RIGHT}\nclass More(Fixed):{LEMMA}"),
+    ],
+)
+def test_a_helper_that_a_subclass_replaces_is_named(command, more, judged, lock):
+    status, _, caveats = judged(f"{command} {lock(WRONG, more=more)}:More")
+    assert (status, caveats["helpers that a subclass replaces"]) == (0, ["free of Lock"])
