@@ -64,15 +64,17 @@ class KeyField:
 
         Operations without a result often have fields of their own, so only some `count`.
         """
+        # Go writes an empty text for a field that nobody has set.
+        has_key = own not in (None, "")
         if self.name not in (None, NO_KEY):
             if own is not None and self.name == "key":
                 return own
-            if own is not None:
+            if has_key:
                 raise BadLine(line, "the operation has the field key; leave out --key")
             if self.name not in others:
                 raise BadLine(line, f"missing field {quoted(self.name)}, which --key names")
             return others[self.name]
-        self._has_keys |= own is not None
+        self._has_keys |= has_key
         if self.name is None and not self._has_keys:
             self._watch(line, others, counts)
         return own

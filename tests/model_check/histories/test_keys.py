@@ -222,3 +222,9 @@ def test_a_number_at_the_very_end_may_be_cut_off(tmp_path):
 )
 def test_a_damaged_last_line_is_not_taken_as_cut_off(last, tmp_path):
     assert linearize(tmp_path, WRITTEN + last).status == 2
+
+
+def test_an_empty_key_in_every_operation_is_no_key(tmp_path):
+    lines = [line | {"key": "", "table": name} for name, line in two_registers(2)]
+    assert "Add --key table" in linearize(tmp_path, lines).said
+    assert linearize(tmp_path, lines, key="table").status == 1
