@@ -26,7 +26,13 @@ from spec.language import Protocol
 @click.option("--k", type=click.IntRange(min=1), default=1, show_default=True, help="Number of consecutive states in which the invariants are assumed.")
 @click.option("--property", "properties", multiple=True, metavar="NAME", help="Test only this property (may be repeated). All invariants are still assumed.")
 @click.option("--slots", type=click.IntRange(1, 1000), default=4, show_default=True, help="Greatest number of members of a large set in the first state.")
-@click.option("--timeout", type=click.FloatRange(min=0, min_open=True), default=None, metavar="SECONDS", help="Stop the solver after this time.")
+@click.option(
+    "--timeout",
+    type=click.FloatRange(min=0, min_open=True),
+    default=None,
+    metavar="SECONDS",
+    help="Stop after this time.",
+)
 @click.option("--max-memory", callback=byte_size, default="1GB", show_default=True, metavar="SIZE", help="Memory of the search for the first state.")
 @stats_option
 @html_option

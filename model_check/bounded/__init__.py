@@ -33,4 +33,5 @@ Also in this folder:
 - `unrolling.py`: one step after another.
 - `arbitrary_state.py`, `counterexample.py`: the first state of an induction, and its counterexample.
 - `refinement.py`: refinement mappings.
+- `timeout.py`: the time limit outside the solver.
 """

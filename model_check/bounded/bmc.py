@@ -25,6 +25,7 @@ from model_check.behaviour.wording import counted
 from model_check.bounded.circuit import TRUE, Answer, Literal, Solver
 from model_check.bounded.steps import Encoder
 from model_check.bounded.symmetry_breaking import Precedence
+from model_check.bounded.timeout import TIMEOUT, within
 from model_check.bounded.unrolling import Unrolling, evaluate
 from model_check.bounded.values import Variables
 from model_check.explore.contract import ending_in_order
@@ -116,11 +117,24 @@ def bmc(
     refresh(protocol)
     if depth < 0 or (timeout is not None and timeout <= 0):
         raise IonianError(f"depth must be at least 0, and timeout more than 0 seconds; got depth={depth}, timeout={timeout}")
-    with blaming_nesting(protocol.ir):
-        search = _Search(protocol, depth, resolve_names(protocol, "constraint", constraints), _chosen(protocol, properties), start, timeout)
-        if properties is None:
-            search.found.not_checked += temporal_names(protocol.ir)
-        return search.run(progress)
+    bounds = resolve_names(protocol, "constraint", constraints)
+    chosen = _chosen(protocol, properties)
+
+    def run() -> BmcResult:
+        with blaming_nesting(protocol.ir):
+            search = _Search(protocol, depth, bounds, chosen, start, timeout)
+            if properties is None:
+                search.found.not_checked += temporal_names(protocol.ir)
+            return search.run(progress)
+
+    return within(timeout, run, BmcResult(origin=Origin.of(protocol), max_depth=depth))
+
+
+def bmc_as_a_part(
+    protocol: Protocol, depth: int, properties: tuple[str, ...], timeout: float | None
+) -> BmcResult:
+    """`bmc` within a search that has its own timer. `timeout` is for the solver alone."""
+    return _Search(protocol, depth, (), _chosen(protocol, properties), None, timeout).run(None)
 
 
 def beyond_solvers(checked: Collection[str], not_checked: tuple[str, ...]) -> Iterator[Caveat]:
@@ -270,4 +284,4 @@ def reason(answer: Answer) -> str:
     """Why the solver gave up, in words."""
     if "memory" in answer.reason or "memout" in answer.reason:
         return "out of memory"
-    return "timeout" if "timeout" in answer.reason else f"the solver gave up ({answer.reason})"
+    return TIMEOUT if "timeout" in answer.reason else f"the solver gave up ({answer.reason})"

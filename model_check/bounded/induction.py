@@ -20,10 +20,11 @@ from model_check.behaviour.nesting import blaming_nesting
 from model_check.behaviour.trace import Origin
 from model_check.behaviour.verdict import EngineResult, Verdict, resolve_names
 from model_check.behaviour.wording import counted
-from model_check.bounded.bmc import BmcResult, beyond_solvers, bmc, reason, temporal_names
+from model_check.bounded.bmc import BmcResult, beyond_solvers, bmc_as_a_part, reason, temporal_names
 from model_check.bounded.circuit import FALSE, Answer, Literal, Solver
 from model_check.bounded.counterexample import DEFINED, Counterexample, InductionSteps
 from model_check.bounded.slots import outgrows_slots
+from model_check.bounded.timeout import within
 from model_check.explore import interpreter, memory
 from model_check.explore.contract import Options, Outcome, ending_in_order
 from model_check.explore.cross_check import Claim, CrossCheck, cross_check
@@ -123,12 +124,17 @@ def induct(
     if wanted is not None and set(wanted) <= {TYPE_INVARIANT}:
         raise IonianError(f"`{TYPE_INVARIANT}` needs no induction: Z3 uses only values of the declared types; name another property")
     deadline = None if timeout is None else time.monotonic() + timeout
-    with blaming_nesting(protocol.ir):
-        attempt = _Attempt(protocol, k, wanted, slots, deadline, max_memory)
-        with ending_in_order(attempt.result):
-            attempt.run(progress)
-    attempt.result.seconds = time.monotonic() - attempt.began
-    return attempt.result
+
+    def run() -> InductionResult:
+        with blaming_nesting(protocol.ir):
+            attempt = _Attempt(protocol, k, wanted, slots, deadline, max_memory)
+            with ending_in_order(attempt.result):
+                attempt.run(progress)
+        attempt.result.seconds = time.monotonic() - attempt.began
+        return attempt.result
+
+    nothing = InductionResult(origin=Origin.of(protocol), k=k, slots=slots, bounded=())
+    return within(timeout, run, nothing)
 
 
 class _Attempt:
@@ -153,7 +159,7 @@ class _Attempt:
     def run(self, progress: Callable[[str, str], None]) -> None:
         """Check the base case, then the step for each goal."""
         names = tuple(p.name for p in self.goals)
-        base = bmc(self.protocol, self.k - 1, properties=names, timeout=self.left)
+        base = bmc_as_a_part(self.protocol, self.k - 1, names, self.left)
         if base.trace is not None or base.stopped:
             self.result.stopped = base.stopped
             self._violated(base)
@@ -176,7 +182,7 @@ class _Attempt:
             reachable, searched = self._reachable(found.states[0])
             self.result.counterexample = replace(found, reachable=reachable, searched=searched)
             if reachable == "reachable" and found.explanation is not None:
-                self._violated(bmc(self.protocol, 1 << 10, properties=(found.goal,), timeout=self.left))
+                self._violated(bmc_as_a_part(self.protocol, 1 << 10, (found.goal,), self.left))
         elif names and not self.result.stopped and not self.result.untested:
             self._confirm(names)
 

@@ -95,3 +95,17 @@ def test_all_searches_of_a_command_share_one_clock():
     with time_limit.one_clock():
         time.sleep(0.3)
         assert check(Consensus, engine="interpreter", max_time=0.2).stopped == "time limit of 0.2 s"
+
+
+@pytest.mark.parametrize("command", ["bmc --depth 2", "induct"])
+def test_the_timeout_ends_the_writing_of_a_formula(command, judged, changed):
+    path = changed("majorities_meet.py", FOUR_SETS)
+    status, _, caveats = judged(f"{command} {path} --nodes 8 --timeout 0.2")
+    assert (status, "stopped: timeout" in caveats) == (3, True)
+
+
+@pytest.mark.parametrize("command", ["bmc --depth 2", "induct"])
+def test_the_timeout_ends_the_search_by_cpython(command, judged, monkeypatch):
+    monkeypatch.setattr("model_check.explore.cross_check._Search.run", for_ever)
+    status, _, caveats = judged(f"{command} lock.py --timeout 0.3")
+    assert (status, "stopped: timeout" in caveats) == (3, True)

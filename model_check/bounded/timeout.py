@@ -1,0 +1,26 @@
+"""Makes `--timeout` bind outside the solver: while a formula is written, and in CPython."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TypeVar
+
+from model_check.behaviour.verdict import EngineResult
+from model_check.explore.time_limit import TimeLimit
+
+R = TypeVar("R", bound=EngineResult)
+TIMEOUT = "timeout"
+
+
+def within(timeout: float | None, search: Callable[[], R], nothing: R) -> R:
+    """The result of a search. It is `nothing` if the time ends before the search has begun."""
+    limit, found = TimeLimit(timeout), nothing
+    try:
+        with limit.running():
+            found = search()
+    except KeyboardInterrupt:
+        if not limit.has_interrupted:
+            raise
+    if limit.has_interrupted and (found.stopped or found is nothing):
+        found.stopped, found.seconds = TIMEOUT, limit.seconds_so_far()
+    return found
