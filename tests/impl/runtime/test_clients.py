@@ -66,13 +66,23 @@ async def test_commands_reads_and_errors(virtual):
         await client.submit("new", version=2)
     with pytest.raises(ResultLost, match="name its class in types="):
         await virtual.client().submit("all")
-    with pytest.raises(NotApplied, match="timed out"):
+    with pytest.raises(NotApplied, match="the query has not become true"):
         await client.wait_for(9, timeout=1)
     with pytest.raises(NotApplied, match="its cluster is '', not 'other'"):
         await virtual.client(cluster="other").submit("never", timeout=2)
     await asyncio.sleep(1)
     assert [virtual.status(n).pending for n in (1, 2, 3)] == [0, 0, 0]
     assert await virtual[1].read(items) == ["a", JOB, "all"]
+
+
+@in_virtual_time
+async def test_many_large_answers_arrive_at_the_pace_of_the_link(virtual, monkeypatch):
+    monkeypatch.setattr(serving, "MAX_BACKLOG", 300_000)
+    await virtual.found(1, machine=Asked)
+    client = virtual.client()
+    await client.submit(bytes(100_000))
+    virtual.network.rate = 2e6
+    assert await virtual.timed(asyncio.gather(*(client.read(0) for _ in range(40)))) < 2.5
 
 
 @in_virtual_time

@@ -88,7 +88,7 @@ async def test_a_lock_expires_but_not_early(virtual, by_client):
     began = virtual.now
     assert await first.run(lambda home: Lock(home, "lock").renew(old))
     for timeout in (0, 1):
-        with pytest.raises(NotApplied, match="nothing to take"):
+        with pytest.raises(NotApplied, match="is held"):
             await second.run(lambda home: Lock(home, "lock").acquire(timeout=timeout))  # noqa: B023
     new = await second.run(lambda home: Lock(home, "lock", seconds=1).acquire())
     assert new > old
@@ -123,6 +123,15 @@ async def test_a_holder_that_is_cut_off_stops_before_the_next_one_begins(virtual
     with pytest.raises(ClaimLost):
         await holding
     await waiting
+
+
+@in_virtual_time
+async def test_a_timeout_holds_at_a_node_that_is_cut_off(virtual):
+    home, _ = await homes(virtual, by_client=False)
+    virtual.cut(2)
+    taking = home.run(lambda home: Lock(home, "lock").acquire(timeout=1))
+    assert await virtual.timed(asyncio.wait([taking])) < 2.1
+    assert type(taking.exception()) is NotApplied
 
 
 @in_virtual_time
