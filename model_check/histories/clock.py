@@ -49,6 +49,28 @@ def doubts_about_clock(operations: Sequence[Operation]) -> Iterator[Caveat]:
             fix = f"{FINER_CLOCK}; give each thread its own client"
             yield Caveat("assumed", what, fix=fix, effect="not_green")
             return
+    yield from _without_order(finished)
+
+
+def _without_order(finished: Sequence[Operation]) -> Iterator[Caveat]:
+    """A doubt if equal times leave every order open. Clients with one operation show no other."""
+    keys: dict[str | None, list[Operation]] = {}
+    for operation in finished:
+        keys.setdefault(operation.key, []).append(operation)
+    shared = [own for own in keys.values() if len(own) > 1]
+    if not shared or not all(map(_are_tied, shared)):
+        return
+    if len({time for o in finished for time in (o.invoked, o.end)}) == 1:
+        what = "all operations happened at one instant, so the times order nothing"
+        yield Caveat("assumed", what, fix=FINER_CLOCK, effect="not_green")
+    else:
+        what = "operations with equal times were concurrent, so the times order nothing on any key"
+        yield Caveat("assumed", what, fix=FINER_CLOCK)
+
+
+def _are_tied(own: Sequence[Operation]) -> bool:
+    are_alike = len({(o.invoked, o.end) for o in own}) == 1
+    return are_alike or max(o.invoked for o in own) == min(o.end for o in own)
 
 
 def _in_two_units(finished: Sequence[Operation]) -> Operation | None:

@@ -60,7 +60,7 @@ def read_history(
         operations.sort(key=lambda o: (o.line, o.invoked))
         keys.check()
         check_units(operations)
-    doubts = (*doubts_about_clock(operations), *_doubts_about_end(file))
+    doubts = (*doubts_about_clock(operations), *keys.doubts(), *_doubts_about_end(file))
     reading = file.skipped, file.cut_off, file.is_renumbered, doubts
     return History(name, operations, faults, format_name, *reading)
 
@@ -126,7 +126,8 @@ def _ionian(lines: Lines, keys: KeyField | None = None) -> Iterator[Operation | 
         if missing := sorted(_REQUIRED - data.keys()):
             raise BadLine(line, f"missing field{'s' * (len(missing) > 1)} {', '.join(missing)}")
         is_answered = as_word(data["outcome"], _OUTCOMES) == "ok"
-        key = keys.key(line, data.get("key"), _may_hold_key(fields, keys), counts=is_answered)
+        answered = str(data["operation"]) if is_answered else None
+        key = keys.key(line, data.get("key"), _may_hold_key(fields, keys), answered=answered)
         operation = _ionian_operation(line, data, names.of(line, key))
         if "result" not in data and is_answered and operation.function in _READS:
             # Go's `omitempty` leaves out 0, "" and null alike.

@@ -43,14 +43,17 @@ def paired(
             raise BadLine(event.line, f"{who} invokes an operation, but {earlier} is still pending")
         elif event.type == "invoke":
             invoked = _with_key(event)
-            pending[event.process] = invoked, _invocation(invoked, keys.name_of(invoked), time)
+            pending[event.process] = invoked, _invocation(invoked, time)
         elif event.type not in _OUTCOMES:
             raise BadLine(event.line, f"the type must be :invoke, :ok, :fail or :info; got :{event.type}")
         elif event.process not in pending:
             raise BadLine(event.line, f"{who} completes an operation that it never invoked")
         else:
-            yield _completed(*pending.pop(event.process), _with_key(event), time)
-    yield from (operation for _, operation in pending.values())
+            invoked, operation = pending.pop(event.process)
+            operation = _completed(invoked, operation, _with_key(event), time)
+            yield replace(operation, key=keys.name_of(invoked, event))
+    for invoked, operation in pending.values():
+        yield replace(operation, key=keys.name_of(invoked, None))
     yield from faults
 
 
@@ -62,20 +65,34 @@ class _Keys:
         self._names = KeyNames(":key")
         self._first: dict[str | None, Event] = {}
 
-    def name_of(self, event: Event) -> str | None:
-        others = event.others
-        if event.function in _OF_A_MUTEX and event.value is not None:
-            # Some tests name the lock here, and others its owner.
-            others = {**others, "value": event.value}
-            if self._field.name != "value":
-                self._skipped["value"] = None
-        key = self._field.key(event.line, event.key, others, counts=True)
+    def name_of(self, event: Event, completion: Event | None) -> str | None:
+        """The key of the operation that `event` invokes. Its completion may be what names it."""
+        others, wanted = self._others(event), self._field.name
+        is_answered = completion is not None and completion.type == "ok"
+        if completion is not None and (is_answered or wanted):
+            for field, value in self._others(completion).items():
+                if others.get(field) in (None, ""):
+                    others[field] = value
+                elif field == wanted and is_answered and value not in (None, "", others[field]):
+                    found = f"{event.function} completes with a key other than that"
+                    raise BadLine(completion.line, found, f"of its invocation in line {event.line}")
+        answered = event.function if is_answered else None
+        key = self._field.key(event.line, event.key, others, answered=answered)
         name = self._names.of(event.line, key)
         self._first.setdefault(name, event)
         if None in self._first and len(self._first) > 1:
-            other = next(iter(self._first.values())).line
-            raise BadLine(event.line, f"only one of lines {other} and {event.line} has a key; write [KEY VALUE] in all or none")
+            first, last = sorted((next(iter(self._first.values())).line, event.line))
+            fix = "write [KEY VALUE] in all or none"
+            raise BadLine(last, f"only one of lines {first} and {last} has a key; {fix}")
         return name
+
+    def _others(self, event: Event) -> dict[str, object]:
+        if event.function not in _OF_A_MUTEX or event.value is None:
+            return dict(event.others)
+        # Some tests name the lock here, and others its owner.
+        if self._field.name != "value":
+            self._skipped["value"] = None
+        return {**event.others, "value": event.value}
 
 
 def _with_key(event: Event) -> Event:
@@ -86,7 +103,7 @@ def _with_key(event: Event) -> Event:
     return event
 
 
-def _invocation(event: Event, key: str | None, time: int) -> Operation:
+def _invocation(event: Event, time: int) -> Operation:
     function, value = event.function, event.value
     if function in _OF_A_MUTEX:
         function, value = "cas", _OF_A_MUTEX[function]
@@ -94,7 +111,8 @@ def _invocation(event: Event, key: str | None, time: int) -> Operation:
         raise BadLine(event.line, "transactions cannot be checked; each operation must use one key")
     values = [] if function in _READS else value if isinstance(value, list) else [value]
     arguments = tuple(read_value(event.line, argument) for argument in values)
-    return Operation(event.process, function, key, arguments, "unknown", None, time, None, event.line)
+    client, line = event.process, event.line
+    return Operation(client, function, None, arguments, "unknown", None, time, None, line)
 
 
 def _completed(invoked: Event, operation: Operation, event: Event, time: int) -> Operation:

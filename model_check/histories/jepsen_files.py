@@ -10,9 +10,9 @@ from dataclasses import dataclass, field
 from model_check.behaviour.input_lines import BadLine
 from model_check.behaviour.inputs.detection import field_pattern, names_pattern
 from model_check.behaviour.inputs.file import InputFile, check_text
-from model_check.behaviour.inputs.log_lines import Fields, Records
+from model_check.behaviour.inputs.log_lines import Enclosed, Fields, Records
 from model_check.behaviour.inputs.spelling import as_integer
-from model_check.behaviour.inputs.surroundings import sorted_fields
+from model_check.behaviour.inputs.surroundings import fields_of_text, sorted_fields
 from model_check.histories.edn import CLOSING, Edn, EdnError, Keyword, Reader, Unfinished
 from model_check.histories.times import exact_number
 
@@ -102,8 +102,9 @@ def _logged_event(line: int, text: str) -> Event | None:
     process, type_, function, value = found.groups()
     if process == f":{NEMESIS}":
         return Event(line, NEMESIS, type_, function, None, None if value == "nil" else value.strip('"'))
+    others = fields_of_text(text[: found.start(1)]) if found.start(1) else {}
     try:
-        return Event(line, process, type_, function, None, Reader(value).form())
+        return Event(line, process, type_, function, None, Reader(value).form(), others)
     except EdnError as error:
         raise BadLine(line, f"cannot be read: {error}") from None
 
@@ -144,6 +145,7 @@ def _events(
 def _forms(file: InputFile) -> Iterator[tuple[int, Edn]]:
     reader = Reader(file.text())
     line, closing, has_any = 1, "", False
+    prefix = ""
     try:
         while (first := reader.peek()) or closing:
             line, start = reader.line, reader.at
@@ -152,11 +154,14 @@ def _forms(file: InputFile) -> Iterator[tuple[int, Edn]]:
             elif closing or _MAP.match(reader.text, start) or reader.text[start : start + 2] == "{":
                 form, has_any = reader.form(), True
                 check_text(line, reader.text[start : reader.at])
+                if prefix and isinstance(form, dict):
+                    form = Enclosed(form)
+                    form.text, prefix = prefix, ""
                 yield line, form
             elif _COLLECTION.match(reader.text, start):
                 reader.at, closing = start + 1, CLOSING[first]
             else:
-                _pass_other_output(reader, file)
+                prefix = _pass_other_output(reader, file)
     except EdnError as error:
         is_last_line = line == reader.text.count("\n") + 1
         if not (isinstance(error, Unfinished) and has_any and is_last_line and not closing):
@@ -164,8 +169,8 @@ def _forms(file: InputFile) -> Iterator[tuple[int, Edn]]:
         file.cut_off = line
 
 
-def _pass_other_output(reader: Reader, file: InputFile) -> None:
-    """Go to the event after a logger's prefix, or else to the next line."""
+def _pass_other_output(reader: Reader, file: InputFile) -> str:
+    """Go to the event after a logger's prefix and return the prefix, or else to the next line."""
     end = reader.text.find("\n", reader.at)
     text = reader.text[reader.at : end] if end >= 0 else reader.text[reader.at :]
     event = _MAP.search(text) if ":process" in text else None
@@ -175,6 +180,7 @@ def _pass_other_output(reader: Reader, file: InputFile) -> None:
     if event is None:
         file.skip(reader.line)
     reader.at += len(other)
+    return other if event else ""
 
 
 def _stored_event(line: int, event: dict[str, Edn], others: Fields) -> Event:

@@ -1,35 +1,47 @@
 """Finds what tells the objects of a history apart, if its operations have no field `key`.
 
 Two objects that are taken as one give false verdicts, green as well as red. So if no operation has
-a key, and a skipped field varies as a key would, the reader asks which field is the key.
+a key, and a skipped field varies as a key would, the reader asks which field is the key. If the
+field more likely says how an operation ran, the verdict only names it.
 """
 
 from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
+from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.input_lines import BadLine, quoted
-from model_check.behaviour.inputs.surroundings import ENCLOSING
+from model_check.behaviour.inputs.surroundings import ENCLOSING, WORD
 from model_check.behaviour.wording import abridged, listed
 
 NO_KEY = "none"
 """As the name of the key's field: the history has one object."""
 
-_OF_LOGGERS = re.compile(
+_OF_CLOCKS = re.compile(
     r"(?:.*[._@-])?(?:"
     r"ts|time|timestamp|datetime|date|at|ms|us|ns|millis|micros|nanos|seconds"
-    r"|latency|duration|elapsed|took|level|lvl|severity|levelname|levelno|asctime|created|msecs"
-    r"|caller|logger|logger.?name|lineno|line|func|function|funcname|msg|message|error|err"
-    r"|exception|stacktrace|retries|attempts?|thread|thread.?(?:name|id)|goroutine|pid|tid"
-    r"|(?:request|req|trace|span).?id|seq|term|revision|status|code"
-    r"|(?:node|server|leader)(?:.?id)?|host|hostname|endpoint"
+    r"|latency|duration|elapsed|took|asctime|created|msecs"
     r")",
     re.IGNORECASE,
 )
-"""Fields that say when, where and how an operation ran."""
+"""Fields that say when an operation ran."""
+_OF_LOGGERS = re.compile(
+    r"(?:.*[._@-])?(?:"
+    r"level|lvl|severity|levelname|levelno"
+    r"|caller|logger|logger.?name|lineno|line|func|function|funcname|msg|message|error|err"
+    r"|exception|stacktrace|retries|attempts?|thread|thread.?(?:name|id)|goroutine|pid|tid"
+    r"|(?:request|req|trace|span).?id|seq|term|revision|version|status|code"
+    r"|(?:node|server|leader)(?:.?id)?|host|hostname|endpoint"
+    r"|ok|success|succeeded|found|retry|retried|redirected|forwarded|cached|hit|stale|slow|final"
+    r")",
+    re.IGNORECASE,
+)
+"""Fields that say where and how an operation ran."""
+_A_NODE = re.compile(r"'\[?(?:[ns]|node|server|host|replica|peer)[-_ ]?\d+\]?'", re.IGNORECASE)
 _SERIAL = 8
 """A field that never repeats a value in so many operations counts or times them."""
 _WORD_BREAK = re.compile(r"(?<=[a-z])(?=[A-Z])")
@@ -38,12 +50,26 @@ _MOST_FIELDS, _SHOWN = 256, 3
 
 @dataclass
 class _Field:
-    """What the operations have shown of one skipped field."""
+    """What the operations have shown of one skipped field. Values are kept as their `repr`."""
 
     line: int
-    is_number: bool
-    count: int = 0
     values: set[str] = field(default_factory=set)
+    answered: Counter[str] = field(default_factory=Counter)
+    """How many operations with a result have the field, by their function."""
+    first: dict[str, str] = field(default_factory=dict)
+    """The first value for each function."""
+    varies_in_a_function: bool = False
+    repeats: bool = False
+    is_measured: bool = True
+
+    def add(self, value: object, answered: str | None) -> None:
+        text = repr(value)
+        if answered is not None:
+            self.answered[answered] += 1
+            self.repeats |= text in self.values
+            self.varies_in_a_function |= self.first.setdefault(answered, text) != text
+        self.is_measured &= isinstance(value, float)
+        self.values.add(text)
 
 
 class KeyField:
@@ -56,13 +82,15 @@ class KeyField:
     def __init__(self, name: str | None = None) -> None:
         self.name = name
         self._others: dict[str, _Field] = {}
-        self._operations = 0
+        self._answered = Counter[str]()
         self._has_keys = False
 
-    def key(self, line: int, own: object, others: Mapping[str, object], *, counts: bool) -> object:
+    def key(
+        self, line: int, own: object, others: Mapping[str, object], *, answered: str | None
+    ) -> object:
         """The key of an operation, from its field `key` (`own`) and its skipped fields.
 
-        Operations without a result often have fields of their own, so only some `count`.
+        `answered` is the function of an operation with a result. Others have fields of their own.
         """
         # Go writes an empty text for a field that nobody has set.
         has_key = own not in (None, "")
@@ -72,48 +100,91 @@ class KeyField:
             if has_key:
                 raise BadLine(line, "the operation has the field key; leave out --key")
             if self.name not in others:
-                raise BadLine(line, f"missing field {quoted(self.name)}, which --key names")
-            return others[self.name]
+                fix = "write it in every operation"
+                raise BadLine(line, f"missing field {quoted(self.name)}, which --key names; {fix}")
+            key = others[self.name]
+            return quoted(key) if isinstance(key, bool) else key
         self._has_keys |= has_key
         if self.name is None and not self._has_keys:
-            self._watch(line, others, counts)
+            self._watch(line, others, answered)
         return own
 
-    def _watch(self, line: int, others: Mapping[str, object], counts: bool) -> None:
-        self._operations += counts
+    def _watch(self, line: int, others: Mapping[str, object], answered: str | None) -> None:
+        if answered is not None:
+            self._answered[answered] += 1
         for name, value in others.items():
-            is_measured = isinstance(value, float) and not value.is_integer()
-            if value is None or isinstance(value, bool) or is_measured:
+            if value is None:
                 continue
             if name not in self._others and len(self._others) < _MOST_FIELDS:
-                self._others[name] = _Field(line, isinstance(value, int))
+                self._others[name] = _Field(line)
             if (seen := self._others.get(name)) is not None:
-                seen.count += counts
-                seen.values.add(repr(value))
+                seen.add(value, answered)
 
     def check(self) -> None:
         """Raise BadLine if a skipped field may be the key. Call it after the last operation."""
-        if self._has_keys:
-            return
-        names = [name for name, seen in self._others.items() if self._may_be_key(name, seen)]
-        if not names:
-            return
-        shown = listed(abridged([quoted(name) for name in names], _SHOWN))
-        varies = "varies" if len(names) == 1 else "vary"
-        is_plain = names[0].isprintable() and len(names) == 1
-        choice = shlex.quote(names[0][:40]) if is_plain else "FIELD"
-        raise BadLine(
-            self._others[names[0]].line,
-            f"no operation has a key, but {shown} {varies}. Which field is the key?",
-            f"Add --key {choice}, or --key {NO_KEY} if there is one object",
-        )
+        varying = self._varying()
+        words = sum(name.startswith(WORD) for name in varying)
+        if names := [name for name in varying if self._may_be_key(name, words)]:
+            raise BadLine(
+                self._others[names[0]].line,
+                f"no operation has a key, but {self._vary(names)}. Which field is the key?",
+                f"Add --key {_choice(names)}, or --key {NO_KEY} if there is one object",
+            )
 
-    def _may_be_key(self, name: str, seen: _Field) -> bool:
-        if not seen.count or _OF_LOGGERS.fullmatch(_WORD_BREAK.sub("_", name[-80:])):
+    def doubts(self) -> list[Caveat]:
+        """The caveat that names the varying fields about which `check` does not ask."""
+        if not (names := self._varying()):
+            return []
+        what = f"all operations use one object, although {self._vary(names)}"
+        return [Caveat("assumed", what, fix=f"if not, add --key {_choice(names)}")]
+
+    def _varying(self) -> list[str]:
+        others = {} if self._has_keys else self._others
+        return [name for name, seen in others.items() if self._varies(name, seen)]
+
+    def _varies(self, name: str, seen: _Field) -> bool:
+        if not seen.answered or _is_named(name, _OF_CLOCKS):
             return False
         if name == ENCLOSING:
             return len(seen.values) > 1
-        # Go's `omitempty` leaves out the key 0.
-        values = len(seen.values) + (seen.is_number and seen.count < self._operations)
-        is_serial = self._operations >= _SERIAL and len(seen.values) >= self._operations
-        return values > 1 and not (is_serial and "key" not in name.lower())
+        if len(seen.values) >= _SERIAL and not seen.repeats and "key" not in name.lower():
+            return False
+        # Go's `omitempty` leaves out 0, false and the empty text.
+        return len(seen.values) > 1 or seen.answered != self._answered
+
+    def _may_be_key(self, name: str, varying_words: int) -> bool:
+        seen = self._others[name]
+        has_fractions = seen.is_measured and not all(v.endswith(".0") for v in seen.values)
+        if has_fractions or _is_named(name, _OF_LOGGERS):
+            return False
+        is_left_out = any(count < self._answered[f] for f, count in seen.answered.items())
+        is_more_than_the_function = is_left_out or seen.varies_in_a_function
+        if name.startswith(WORD):
+            if all(map(_A_NODE.fullmatch, seen.values)):
+                return False
+            is_tag = all(value[1] == "[" for value in seen.values)
+            return is_tag or (varying_words == 1 and is_more_than_the_function)
+        if seen.values == {"True", "False"}:
+            # A flag that one function lacks describes the results of another.
+            return seen.answered.keys() == self._answered.keys()
+        is_number = all(value.lstrip("-").isdigit() for value in seen.values)
+        return len(seen.values) > 1 or is_number or is_more_than_the_function
+
+    def _vary(self, names: Sequence[str]) -> str:
+        shown = listed(abridged([self._described(name) for name in names], _SHOWN))
+        return f"{shown} {'varies' if len(names) == 1 else 'vary'}"
+
+    def _described(self, name: str) -> str:
+        if not name.startswith(WORD):
+            return quoted(name)
+        example = min(self._others[name].values)[1:-1]
+        return f"{quoted(name)} of the prefix (such as {quoted(example)})"
+
+
+def _is_named(name: str, names: re.Pattern[str]) -> bool:
+    return names.fullmatch(_WORD_BREAK.sub("_", name[-80:])) is not None
+
+
+def _choice(names: Sequence[str]) -> str:
+    is_plain = names[0].isprintable() and len(names) == 1
+    return shlex.quote(names[0][:40]) if is_plain else "FIELD"

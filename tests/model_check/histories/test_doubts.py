@@ -117,3 +117,16 @@ def test_operations_that_are_dated_in_two_units_are_an_error(tmp_path):
         "history:2: invoked is about 1,000 times that of line 3; write all times in one unit"
         in answer.said
     )
+
+
+@pytest.mark.parametrize(
+    ("times", "status"), [([(7, 7)] * 3, 3), ([(7, 8)] * 3, 0), ([(7, 7), (7, 7), (7, 8)], 0)]
+)
+def test_times_that_order_nothing_are_named(times, status, tmp_path):
+    answer = linearize(tmp_path, stale(times, (1, 2, 3)))
+    assert (answer.status, "the times order nothing" in answer.said) == (status, True)
+
+
+def test_operations_on_different_keys_need_no_order(tmp_path):
+    answer = linearize(tmp_path, [op(n, "write", [1], 7, 7, key=n) for n in range(3)])
+    assert (answer.status, answer.result["caveats"]) == (0, [])

@@ -228,3 +228,119 @@ def test_an_empty_key_in_every_operation_is_no_key(tmp_path):
     lines = [line | {"key": "", "table": name} for name, line in two_registers(2)]
     assert "Add --key table" in linearize(tmp_path, lines).said
     assert linearize(tmp_path, lines, key="table").status == 1
+
+
+def prefixed(prefix, seen):
+    return "".join(f"{prefix.format(key)} {json.dumps(o)}\n" for key, o in two_registers(seen))
+
+
+def assumed(answer):
+    return [caveat["what"] for caveat in answer.result["caveats"] if caveat["kind"] == "assumed"]
+
+
+@pytest.mark.parametrize("seen", [1, 2])
+@pytest.mark.parametrize(("x", "y"), [({}, "y"), ({"side": None}, "y"), ({}, True)])
+def test_a_key_that_only_some_operations_have(x, y, seen, tmp_path):
+    lines = [o | ({"side": y} if key == "y" else x) for key, o in two_registers(seen)]
+    assert '"side" varies. Which field' in linearize(tmp_path, lines).said
+
+
+@pytest.mark.parametrize(("seen", "status"), [(1, 0), (2, 1)])
+def test_a_key_may_be_a_bool(seen, status, tmp_path):
+    lines = [o | {"left": key == "x"} for key, o in two_registers(seen)]
+    assert "Add --key left" in linearize(tmp_path, lines).said
+    assert linearize(tmp_path, lines, key="left").status == status
+
+
+@pytest.mark.parametrize(("seen", "status"), [(1, 0), (2, 1)])
+@pytest.mark.parametrize(
+    ("prefix", "word"),
+    [
+        ("[{}]", 1),
+        ("{}:", 1),
+        ("2026-12-01T09:30:00.125Z [INFO] [worker-3] [{}] kv_test.go:41:", 1),
+        ("Dec  1 09:30:00 app[77]: register {}", 3),
+    ],
+)
+def test_a_key_in_the_prefix(prefix, word, seen, status, tmp_path):
+    text = prefixed(prefix, seen)
+    assert f"Add --key '(word {word})'" in linearize(tmp_path, text).said
+    assert linearize(tmp_path, text, key=f"(word {word})").status == status
+
+
+@pytest.mark.parametrize("event", ["0 :{} :{} {}", "{{:process 0, :type :{}, :f :{}, :value {}}}"])
+def test_a_key_in_the_prefix_of_jepsens_events(event, tmp_path):
+    calls = [("x", "write", 1), ("y", "write", 2), ("x", "read", 2)]
+    text = "".join(
+        f"INFO [{key}] {event.format(kind, f, value)}\n"
+        for key, f, value in calls
+        for kind in ("invoke", "ok")
+    )
+    assert '(such as "[x]") varies' in linearize(tmp_path, text).said
+    assert linearize(tmp_path, text, key="(word 1)").status == 1
+
+
+@pytest.mark.parametrize(
+    "prefix",
+    [
+        "2026/12/01 09:30:0{0} kv_test.go:4{0}:",
+        "[2026-12-01 09:30:0{0},12{0}] [pool-1-thread-{0}] INFO",
+        "I1201 09:30:0{0}.000123 77{0} main.go:{0}]",
+        "INFO:root:client {0} took {0}ms",
+    ],
+)
+def test_what_every_log_has_in_its_prefix_is_no_key(prefix, tmp_path):
+    lines = enumerate(two_registers(2))
+    answer = linearize(
+        tmp_path, "".join(f"{prefix.format(n)} {json.dumps(o)}\n" for n, (_, o) in lines)
+    )
+    assert (answer.status, assumed(answer)) == (0, [])
+
+
+@pytest.mark.parametrize(("seen", "status"), [(1, 1), (2, 0)])
+@pytest.mark.parametrize("name", ["node", "line", "status"])
+def test_the_verdict_names_a_varying_field_of_a_logger(name, seen, status, tmp_path):
+    lines = [o | {name: key} for key, o in two_registers(seen)]
+    answer = linearize(tmp_path, lines)
+    assert answer.status == status
+    assert assumed(answer) == [f'all operations use one object, although "{name}" varies']
+    assert linearize(tmp_path, lines, key=name).status == 1 - status
+    assert assumed(linearize(tmp_path, lines, key="none")) == []
+
+
+def test_what_describes_a_function_or_a_node_is_only_named(tmp_path):
+    lines = [op(1, "write", [1], 0)]
+    lines += [op(1, "read", [], 2 * n, result=1, mode="quorum", local=n == 1) for n in (1, 2)]
+    text = "".join(f"[n{n}] {json.dumps(line)}\n" for n, line in enumerate(lines))
+    answer = linearize(tmp_path, text)
+    assert answer.status == 0
+    assert all(name in assumed(answer)[0] for name in ("mode", "local", "[n0]"))
+
+
+def completed(*operations):
+    """EDN in which only the completions have the further fields."""
+    return "".join(
+        f"{{:process 0, :type :invoke, :f :{f}, :value {value}}}\n"
+        f"{{:process 0, :type :ok, :f :{f}, {more}}}\n"
+        for f, value, more in operations
+    )
+
+
+@pytest.mark.parametrize(("seen", "status"), [(1, 0), (2, 1)])
+def test_a_key_that_only_completions_have(seen, status, tmp_path):
+    calls = [("write", 1, "x"), ("write", 2, "y"), ("read", seen, "x")]
+    text = completed(*((f, value, f":value {value}, :reg :{key}") for f, value, key in calls))
+    assert "Add --key reg" in linearize(tmp_path, text).said
+    assert linearize(tmp_path, text, key="reg").status == status
+
+
+@pytest.mark.parametrize(("second", "status"), [("acquire", 0), ("release", 1)])
+def test_a_lock_that_only_completions_name(second, status, tmp_path):
+    text = completed(("acquire", "nil", ":value :a"), (second, "nil", ":value :b"))
+    assert "Add --key value" in linearize(tmp_path, text).said
+    assert linearize(tmp_path, text, key="value").status == status
+
+
+def test_a_completion_may_not_name_another_key(tmp_path):
+    answer = linearize(tmp_path, completed(("acquire", ":a", ":value :b")), key="value")
+    assert "history:2: acquire completes with a key other than" in answer.said
