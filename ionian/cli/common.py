@@ -21,7 +21,14 @@ from model_check.behaviour.edge import blaming_set_order
 from model_check.behaviour.inputs.file import read_text
 from model_check.behaviour.interrupts import report
 from model_check.behaviour.specs import find_protocol
-from model_check.behaviour.trace import Origin, Trace, first_wrong_step, scope_option, spec_reference
+from model_check.behaviour.trace import (
+    Origin,
+    Trace,
+    first_wrong_step,
+    scope_option,
+    spec_reference,
+    switch_option,
+)
 from model_check.behaviour.verdict import EXIT_STATUS, EngineResult, as_json
 from model_check.explore.check import ENGINES
 from model_check.explore.reduction.messages import is_eager_by_default
@@ -125,7 +132,7 @@ def _refuse_idle_rules(protocol: Protocol) -> None:
     """A search without a rule says nothing about the rule if its part of the spec is switched off."""
     for rule in sorted(protocol.without):
         if needed := switches_for(type(protocol).ir, rule, protocol.scope):
-            options = " ".join(f"{scope_option(name)} {value}" for name, value in needed.items())
+            options = " ".join(f"{switch_option(name)} {value}" for name, value in needed.items())
             command = f"ionian break {Origin.of(protocol).spec} --rule {rule}"
             raise ScopeError(f"--without {rule}: this part of the spec is switched off; add {options}, or run: {command}")
 
@@ -142,6 +149,9 @@ def scope_options(protocol: type[Protocol]) -> list[click.Option]:
         shown = f" (default {size})" if size is not None else ""
         singular, plural = f"--{name.replace('_', '-')}", scope_option(name)
         names = dict.fromkeys((singular, (f"{plural}s" if len(name) == 1 else f"{plural}es") if plural == singular and name in sorts else plural))
+        if name in dict(protocol.ir.switches):
+            # Messages show the second name. The plural of a switch is only accepted.
+            names = dict.fromkeys((plural, singular))
         if name == "node" and "server" not in sorts:
             names["--servers"] = None
         found.append(click.Option([*names, f"scope_{name}"], type=int, metavar="N", help=f"{meaning}{shown}."))
@@ -244,7 +254,8 @@ def build(reference: str, sizes: dict[str, int | None], without: Sequence[str], 
     for name, size in scope.sizes.items():
         largest = _LARGEST_WITH_QUORUMS if name in (*voting, *with_subsets) else _LARGEST if name in cls.sort_names() else _LARGEST_CONSTANT
         if size > largest:
-            raise ScopeError(f"{scope_option(name)} {size} is too large for any search; the greatest number is {largest}")
+            found = f"{scope_option(name, cls)} {size} is too large for any search"
+            raise ScopeError(f"{found}; the greatest number is {largest}")
     return cls(scope, without=tuple(without), quorums=read_quorums(cls, quorum_texts, scope))
 
 

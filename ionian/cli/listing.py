@@ -9,7 +9,7 @@ from rich.text import Text
 from ionian.report.check import console, put
 from model_check.behaviour.evaluation import TYPE_INVARIANT
 from model_check.behaviour.specs import GROUPS, find_protocol
-from model_check.behaviour.trace import scope_option, spec_reference
+from model_check.behaviour.trace import scope_option, spec_reference, switch_option
 from model_check.behaviour.wording import first_line
 from proofs import SHIPPED as PROVED
 from spec.language import Protocol, Scope
@@ -72,11 +72,13 @@ def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:
     for kind, title in _PROPERTIES.items():
         built_in = {TYPE_INVARIANT: "Every variable has a value of its type, within the scope."} if kind == "invariant" else {}
         _section(out, title, {**built_in, **{p.name: p.doc for p in found.of_kind(kind)}})
-    _section(out, "Switches: parts that a search has only on request", {f"{scope_option(name)} 1": doc for name, doc in found.switches})
+    switches = {f"{switch_option(name)} 1": doc for name, doc in found.switches}
+    _section(out, "Switches: parts that a search has only on request", switches)
     _section(out, "Rules: to see what one prevents, remove it with --without RULE", {rule: "" for _, rule in found.rules})
     out.print()
     sizes = (protocol.default_scope or Scope()).sizes
-    options = [f"{scope_option(sort)} {sizes.get(sort, 'N')}" for sort in {**sizes, **protocol.scope_names()}]
+    names = {**sizes, **protocol.scope_names()}
+    options = [f"{scope_option(name, protocol)} {sizes.get(name, 'N')}" for name in names]
     put(out, f"Default scope: {' '.join(options)}", 0)
     following = {f"ionian check {name}": "check it"}
     if found.rules:

@@ -130,7 +130,7 @@ def _print_small_step(out: Console, protocol: type[Protocol], without: frozenset
         return ""
     if broken := _run_without(protocol, without):
         return broken
-    sizes = "".join(f" {scope_option(name)} {size}" for name, size in step.sizes.items())
+    sizes = "".join(f" {scope_option(name, protocol)} {size}" for name, size in step.sizes.items())
     removed = "".join(f" --without {rule}" for rule in sorted(without))
     asked = "" if found.explanation is None else f" --property {obligation.lemma}"
     return f"to see whether state 0 can be reached: ionian induct {_place(protocol.ir.place).rpartition(':')[0]}:{protocol.ir.name}{sizes}{removed}{asked}"

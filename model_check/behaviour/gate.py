@@ -14,6 +14,7 @@ from model_check.behaviour.wording import counted
 from spec.language import Scope
 
 NO_PROPERTY = "no property was checked"
+NO_CHANGE = Caveat("never_reached", "no step changes the state")
 
 
 @dataclass(frozen=True, kw_only=True)

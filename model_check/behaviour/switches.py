@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from model_check.behaviour.caveats import Caveat, naming
 from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.trace import scope_option
+from model_check.behaviour.trace import switch_option
 from spec.language import Protocol, ScopeError, State, ir
 from spec.language.live.reading import reading_of
 from spec.language.protocol import with_variables_of
@@ -61,4 +61,4 @@ def _names(protocol: ir.ProtocolIR) -> set[str]:
 
 
 def _options(switches: Mapping[str, int]) -> str:
-    return " ".join(f"{scope_option(name)} {value}" for name, value in switches.items())
+    return " ".join(f"{switch_option(name)} {value}" for name, value in switches.items())

@@ -41,7 +41,7 @@ class Origin:
         """The origin as arguments of the command line."""
         found = [self.spec]
         for name, size in {**self.scope.sizes, **dict.fromkeys(self._turned_off(), 0)}.items():
-            found += [scope_option(name), str(size)]
+            found += [scope_option(name, self.protocol), str(size)]
         for rule in self.without:
             found += ["--without", rule]
         for sort, system in self.quorums:
@@ -93,8 +93,18 @@ def short(result: Any) -> str:
     return f"{type(result).__name__}({shlex.join(result.origin.arguments())}: {found})"
 
 
-def scope_option(name: str) -> str:
-    """The option for a sort of the scope. Regular plurals are used: `--nodes`, but `--index` and `--f`."""
+def switch_option(name: str) -> str:
+    """The option for a switch. It counts nothing, so it has no plural."""
+    return f"--{name.replace('_', '-')}"
+
+
+def scope_option(name: str, spec: Protocol | type[Protocol] | None = None) -> str:
+    """The option for a sort of the scope, or for a switch of `spec`.
+
+    Sorts have regular plurals: `--nodes`, but `--index` and `--f`.
+    """
+    if spec is not None and name in dict(spec.ir.switches):
+        return switch_option(name)
     option = name.replace("_", "-")
     if re.search(r"(^.|s|x|z|ch|sh)$", option):
         return f"--{option}"

@@ -15,7 +15,7 @@ from typing import Any
 from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
 from model_check.behaviour.evaluation import guarded, successors
 from model_check.behaviour.explain import Explanation
-from model_check.behaviour.gate import NO_PROPERTY, Grounds, no_step
+from model_check.behaviour.gate import NO_CHANGE, NO_PROPERTY, Grounds, no_step
 from model_check.behaviour.nesting import blaming_nesting
 from model_check.behaviour.refusal import no_initial_state
 from model_check.behaviour.spec_caveats import unasked
@@ -55,6 +55,10 @@ class BmcResult(EngineResult):
     cross_check: CrossCheck | None = None
     has_step: bool = True
     """Whether a first state has a step within the bounds."""
+    only_stutters: bool = False
+    """Whether the first states have steps, but none that changes the state."""
+    never_taken: tuple[str, ...] = ()
+    """The actions without a step. They are known only if all steps are stutters."""
 
     def grounds(self) -> Grounds | None:
         """What Z3 and CPython checked."""
@@ -72,6 +76,9 @@ class BmcResult(EngineResult):
         yield from beyond_solvers(self.properties, self.not_checked)
         if not self.has_step:
             yield no_step(self.bounds.constraints)
+        if self.only_stutters:
+            yield NO_CHANGE
+        yield from naming("never_reached", "never taken", self.never_taken)
         if self.origin.protocol is not None:
             yield from unasked(self.origin.protocol.ir, (*self.properties, *self.not_checked))
         bounds = {
@@ -222,10 +229,23 @@ class _Search:
             if found.trace is not None:
                 return
             if depth == 1:
-                # The formula now demands one step. CPython's search is too short to rule one out.
-                found.has_step = self.solver.check(TRUE).verdict != "unsat"
+                self._note_first_steps()
             if progress is not None:
                 progress(depth, time.monotonic() - self.began)
+
+    def _note_first_steps(self) -> None:
+        """The formula now demands one step. CPython's search is too short to rule one out."""
+        found, run = self.found, self.unrolling
+        if not self._is_impossible(-self.encoder.same(*run.states)):
+            return
+        found.has_step = found.only_stutters = not self._is_impossible(TRUE)
+        if found.only_stutters:
+            choices, actions = run.moves[0].actions, self.protocol.ir.actions
+            taken = {t.action.name for t in choices if not self._is_impossible(t.literal)}
+            found.never_taken = tuple(a.name for a in actions if a.name not in taken)
+
+    def _is_impossible(self, condition: Literal) -> bool:
+        return self.solver.check(condition).verdict == "unsat"
 
     def _step(self) -> None:
         """Take one more step, from a state that satisfies the constraints; the step before it has changed something."""

@@ -57,8 +57,10 @@ def unreached(result: Result) -> Iterator[Caveat]:
     larger = _raising(result, result.left_scope)
     # If no step left the scope, more elements of any sort may help. In a bounded search, the
     # bounds are the likelier cause.
-    if not larger and not result.bounds and result.origin.scope.sizes:
-        larger = f"raise {' or '.join(map(scope_option, result.origin.scope.sizes))}"
+    switches = dict(result.origin.protocol.ir.switches) if result.origin.protocol else {}
+    sizes = [name for name in result.origin.scope.sizes if name not in switches]
+    if not larger and not result.bounds and sizes:
+        larger = f"raise {' or '.join(map(scope_option, sizes))}"
     for what, names, fix in (
         ("never possible in this scope", blocked, _raising(result, set(blocked))),
         ("never reached", witnesses, larger),
@@ -168,6 +170,8 @@ def _how_to_see_deadlocks(ladder: Ladder, result: Result) -> str:
         return ""
     sizes = dict.fromkeys(own, 0) | dict(scope.sizes)
     changed = [
-        f"{scope_option(name)} {size}" for name, size in sizes.items() if own.get(name) != size
+        f"{scope_option(name, result.origin.protocol)} {size}"
+        for name, size in sizes.items()
+        if own.get(name) != size
     ]
     return f"add {' '.join(['--no-eager', *changed])}"

@@ -51,7 +51,9 @@ class Simulation(EngineResult, Walked):
         if not self.properties:
             yield Caveat("skipped", NO_PROPERTY, (), "mark one with @invariant", "not_green")
         if not self.steps:
-            yield no_step()
+            is_possible = any(count.enabled for count in self.coverage.values())
+            only_stutters = "the possible steps change nothing, and walks leave such steps out"
+            yield no_step(fix=only_stutters if is_possible else "")
         yield Caveat("skipped", "other runs were not checked")
         yield from naming("skipped", "not checked", self.not_checked)
         more = "raise --walks, --steps or the scope" if self.steps else ""

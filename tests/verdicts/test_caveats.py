@@ -63,6 +63,17 @@ def test_a_spec_that_never_starts_is_not_green(command, judged, lock):
     assert (status, "no step was taken" in caveats) == (3, True)
 
 
+def test_a_spec_whose_steps_change_nothing_is_named(judged, lock):
+    """Such a step counts as a step, but a walk does not take it."""
+    path = lock({"self.has[n] = True": "self.has[n] = False"})
+    checked, walked, bounded = (judged(f"{command} {path}") for command in COMMANDS[:3])
+    assert [status for status, _, _ in (checked, bounded, walked)] == [0, 0, 3]
+    assert all(caveats["never taken"] == ["release"] for *_, caveats in (checked, bounded, walked))
+    assert "no step changes the state" in bounded[2]
+    assert "the possible steps change nothing" in walked[1]
+    assert "no step changes the state" not in judged(f"bmc --depth 3 {lock()}")[2]
+
+
 def test_a_refinement_needs_a_step(judged, lock):
     mapping = method("image", "return Lock.state_of(has=self.has)", "refines(Lock)", returns="Lock")
     path = lock(STUCK, more=f"class Same(Lock):{mapping}")

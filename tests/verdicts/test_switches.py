@@ -25,6 +25,14 @@ def test_every_verdict_names_the_switch_and_what_it_leaves_out(command, judged, 
     assert caveats["properties of parts that are off"] == ["young"]
 
 
+def test_the_option_of_a_switch_has_no_plural_in_messages(ionian, lock):
+    path = lock(LEASES, more=YOUNG)
+    path.write_text(path.read_text().replace("leases", "strict"))
+    for options in ("", "--property young", "--strict 1", "--stricts 1", "--strikt 1"):
+        _, text = ionian(f"check {path} --engine interpreter {options}")
+        assert ("--strict" in text, "--stricts" in text) == (True, False), text
+
+
 def test_an_option_that_names_a_part_says_how_to_turn_it_on(ionian, lock):
     status, text = ionian(f"check {lock(LEASES, more=YOUNG)} --property young")
     assert (status, "switched off; add --leases 1" in text) == (2, True)
