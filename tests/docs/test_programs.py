@@ -29,8 +29,11 @@ SMALLER = {
     "-m tests.conformance.mutants --write": "-m tests.conformance.mutants --write 'one vote too few'",
     "-m tests.model_check.tlc": "-m tests.model_check.tlc consensus 3",
     "-m tests.model_check.traces.random_traces 10000": "-m tests.model_check.traces.random_traces 30",
-    "tests/model_check/all_engines/compare_engines.py 0 10000 --log specs.ndjson": (
+    "tests/model_check/all_engines/compare_engines.py 0 1000 --log specs.ndjson": (
         "tests/model_check/all_engines/compare_engines.py 0 10 --log specs.ndjson"
+    ),
+    "tests/model_check/all_engines/compare_engines.py 20000 20500 --log specs.ndjson": (
+        "tests/model_check/all_engines/compare_engines.py 20000 20010 --log specs.ndjson"
     ),
 }
 ELSEWHERE = {

@@ -45,7 +45,7 @@ def simulated(seed: int, nodes: int = 3, milliseconds: int = 1_000, kinds: Itera
 
 def eventful() -> list[str]:
     """A short run with all kinds of lines and messages: votes denied, calls refused, snapshots, servers that come up with a snapshot."""
-    return simulated(36, kinds=MANY_CRASHES)
+    return simulated(16, kinds=MANY_CRASHES)
 
 
 def checked(lines: Iterable[str | Line], folder: Path) -> Result:
