@@ -35,6 +35,9 @@ SMALLER = {
     "tests/model_check/all_engines/compare_engines.py 20000 20500 --log specs.ndjson": (
         "tests/model_check/all_engines/compare_engines.py 20000 20010 --log specs.ndjson"
     ),
+    "tests/model_check/all_engines/relations.py 0 3000": (
+        "tests/model_check/all_engines/relations.py 0 10"
+    ),
 }
 ELSEWHERE = {
     *(f"-m benchmarks.{name}" for name in ("against_release", "runtime", "serve")),
