@@ -16,6 +16,7 @@ IMPATIENT = {"election_ticks": 3, "heartbeat_ticks": 1}
 """The settings of these runs."""
 _LEADERS = 4
 """The number of leaders that a run deposes."""
+_LONGEST_LEASE = 12
 
 
 class Successions:
@@ -35,15 +36,20 @@ class Successions:
         if "reconfigure" in self._requests and self._random.random() < 0.5:
             c.call([("change_members", leader, tuple(c.hosts))])  # so snapshots hold members
             c.calm(8)
+        former = None
         for _ in range(_LEADERS):
             self._leave_work(leader)
             others = rest(c, leader)
-            successor = elect_among(c, others, self._random.choice(others))
+            comes_back = former in others and self._random.random() < 0.5
+            wanted = former if comes_back else self._random.choice(others)
+            successor = elect_among(c, others, wanted)
             if c.role(successor) != "leader":
                 return
+            if successor == former and "disturb_clock" in self._requests:
+                pass_time(c, others, _LONGEST_LEASE)  # its first commit shows how long it waits
             self._go_on(successor, others)
             self._return(leader)
-            leader = successor
+            former, leader = leader, successor
 
     def _leave_work(self, leader: int) -> None:
         """Requests arrive at the leader, and some followers hear of them. Then it is cut off."""
