@@ -14,11 +14,14 @@ from pathlib import Path
 
 import pytest
 
+import impl.paxos
 import ionian
 from conformance.code_proofs import prove_code, repeat
 from ionian.cli.main import run
 from ionian.report.code_proof import CodeProofResult, bars, line_ranges
+from model_check.symbolic.code.live import Program
 from model_check.symbolic.proving.obligations import Settings
+from spec.language.live.bytecode import refuse_stale_bytecode
 
 ROOT = Path(__file__).parents[2]
 
@@ -161,3 +164,11 @@ def test_options_stand_after_impl(capsys):
 
 def test_lines_are_listed_as_ranges():
     assert line_ranges([1, 3, 4, 5, 9, 10]) == "1, 3-5, 9-10"
+
+
+def test_reading_a_spec_does_not_count_as_a_change_of_the_code(monkeypatch):
+    monkeypatch.delattr(impl.paxos, "__compared__", raising=False)
+    before = Program("impl.paxos").outline
+    refuse_stale_bytecode(vars(impl.paxos))
+    assert "__compared__" in vars(impl.paxos)
+    assert Program("impl.paxos").outline == before
