@@ -99,7 +99,7 @@ def is_small(value: Any, limit: int, codec: Codec) -> bool:
         return length_hint(value) <= limit
     if kind not in _CONTAINERS:
         return _size([value], limit, MAX_STATE_DEPTH, codec) is not _Size.LARGE
-    limit -= _ITEM_BYTES * len(value)  # one level by hand: most results have no second one
+    limit -= _ITEM_BYTES * len(value)  # most results have only this level
     if limit < 0:
         return False
     level = [*value, *value.values()] if kind is dict else [*value]
