@@ -71,7 +71,7 @@ def concerns_members(replay: Replay, position: int, mismatch: TraceMismatch) -> 
 
 
 def _sends_to_stranger(replay: Replay, position: int) -> bool:
-    """Whether a leader sends to a node that is none of its voters, and that cannot be a learner."""
+    """Whether a leader sends to a node that is not a voter and cannot be a learner."""
     cluster, event = replay.cluster, replay.cluster.events[position]
     if event.name != "SendAppendEntriesRequest":
         return False

@@ -149,7 +149,7 @@ async def test_nodes_take_their_snapshots_in_turns(cluster):
     await cluster.agreed()
     await cluster[1].submit(bytes(1000))
     for turn in range(3):
-        await until(lambda: len(most) > turn)  # noqa: B023
+        await until(lambda: len(most) > turn)  # noqa: B023  # awaited at once
         for replica in [r for r in cluster.values() if r._machine not in busy]:
             await replica.read(items)
         may_end.release()

@@ -89,7 +89,7 @@ async def test_a_lock_expires_but_not_early(virtual, by_client):
     assert await first.run(lambda home: Lock(home, "lock").renew(old))
     for timeout in (0, 1):
         with pytest.raises(NotApplied, match="is held"):
-            await second.run(lambda home: Lock(home, "lock").acquire(timeout=timeout))  # noqa: B023
+            await second.run(lambda home: Lock(home, "lock").acquire(timeout=timeout))  # noqa: B023  # awaited at once
     new = await second.run(lambda home: Lock(home, "lock", seconds=1).acquire())
     assert new > old
     assert 5 * 0.999 < virtual.now - began < 5.3

@@ -132,7 +132,7 @@ def test_a_mend_that_is_undone_is_found(monkeypatch, mend):
     for edit in edits:
         plant(monkeypatch, *edit)
     outcomes = (run(Plan(seed)) for seed in range(100))
-    with pytest.raises(AssertionError, match=finding):  # noqa: PT012
+    with pytest.raises(AssertionError, match=finding):  # noqa: PT012  # any seed may find it
         for seed, outcome in enumerate(outcomes):
             findings = outcome.error or outcome.miscounted()
             assert not findings, f"seed {seed}: {findings}"
