@@ -33,7 +33,7 @@ def bmc(
     timeout: float | None,
     output: Output,
 ) -> int:
-    """Search for a violation within DEPTH steps, with Z3.
+    """Check only the first steps of each run, with a solver.
 
     Use it where `check` finds too many states. Z3 tries 0 steps, then 1, 2, ... up to DEPTH, so the first violation has the fewest steps.
     Longer behaviours are not checked.

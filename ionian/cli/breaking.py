@@ -49,7 +49,7 @@ from spec.language.values import rule_id
 def break_rules(
     *, spec: str, rules: tuple[str, ...], cover: bool | None, full: bool, stats: bool, engine: str, workers: int, html_file: Path | None, json_file: Path | None
 ) -> int:
-    """Remove each rule in turn: what goes wrong?
+    """Remove each rule in turn, and show what goes wrong.
 
     Each rule of SPEC is removed and the protocol checked again, in a scope just large enough to show what the rule prevents. Exit status: 0 if
     each removal violates a property, 1 if one does not or if SPEC is violated with all its rules,

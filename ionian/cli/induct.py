@@ -38,7 +38,7 @@ from spec.language import Protocol
 @html_option
 @json_option
 def induct(*, protocol: Protocol, properties: tuple[str, ...], stats: bool, html_file: Path | None, json_file: Path | None, **settings: Any) -> int:
-    """Test whether the invariants are inductive, with Z3.
+    """Test whether any step can break the invariants.
 
     Invariants are inductive if every step from a state that satisfies all of them leads to another such state. Then they hold in
     every reachable state of this scope.

@@ -49,7 +49,7 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
 @output_option("--json", "json_file", help_text="Write all figures.")
 @output_option("--plot", "picture", help_text="Draw all figures: .svg or .png.")
 def latency(*, reference: str, sizes: tuple[int, ...], jitter: bool, stats: bool, json_file: Path | None, picture: Path | None, **asked: Any) -> int:
-    """How long writes and reads take, by topology.
+    """Simulate how long writes and reads take across regions.
 
     Runs Ionian's Raft on a simulated cluster. Times writes and reads, then crashes the leader and times how long no write succeeds.
 

@@ -26,7 +26,7 @@ from spec.language import IonianError
 from spec.language.errors import InternalError, did_you_mean, short_path
 
 COMMANDS = {
-    "Check a protocol": {
+    "Specs": {
         "list": "listing.list_specs",
         "explore": "explore.explore",
         "play": "explore.play",
@@ -40,7 +40,7 @@ COMMANDS = {
         "replay": "replay.replay",
         "export": "export.export",
     },
-    "Check an implementation": {
+    "Code": {
         "prove impl": "prove_impl.prove_impl",
         "refine impl": "refine_impl.refine_impl",
         "run": "run_cluster.run_cluster",
@@ -48,9 +48,9 @@ COMMANDS = {
         "linearize": "linearize.linearize",
         "latency": "latency.latency",
     },
-    "Run a service": {"serve": "serve.serve", "inspect": "inspecting.inspect"},
+    "Service": {"serve": "serve.serve", "inspect": "inspecting.inspect"},
 }
-"""The commands, grouped by the question that they answer. Each has its module in this folder, and its name there."""
+"""The commands, grouped by what they work on. Each has its module in this folder, and its name there."""
 _PLACES = {name: place for commands in COMMANDS.values() for name, place in commands.items() if " " not in name}
 
 
@@ -81,16 +81,16 @@ class Commands(click.Group):
         with live_line(Console(stderr=True), "starting"):
             return cast(click.Command, getattr(importlib.import_module(f"ionian.cli.{module}"), name))
 
-    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        """Write each command with the first line of its docstring. The docstring is read from the file without importing it, so help is fast."""
-        for question, commands in COMMANDS.items():
-            with formatter.section(question):
-                formatter.write_dl([(name, _summary(place)) for name, place in commands.items()])
-        formatter.write("\nStart with: ionian check raft\n")
+    def format_help(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        """Write one line for each command, so that all of it fits a terminal of 80 by 24."""
+        formatter.write(f"Usage: ionian [--version] COMMAND [--help] [ARGS]...\n{self.help}\n\n")
+        for group, commands in COMMANDS.items():
+            for position, (name, place) in enumerate(commands.items()):
+                formatter.write(f"{'' if position else group:<9}{name:<13}{_summary(place)}\n")
 
 
 def _summary(place: str) -> str:
-    """The first line of a command's docstring."""
+    """The first line of a command's docstring. Help is fast because the file is not imported."""
     module, _, name = place.rpartition(".")
     tree = ast.parse(Path(__file__).with_name(f"{module}.py").read_text(encoding="utf-8"))
     function = next(node for node in tree.body if isinstance(node, ast.FunctionDef) and node.name == name)
@@ -105,10 +105,7 @@ def _hyphenated(name: str) -> str:
 @click.group(cls=Commands, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100, "token_normalize_func": _hyphenated})
 @click.version_option(__version__, message="ionian %(version)s")
 def ionian() -> None:
-    """Check consensus protocols and their implementations.
-
-    Exit status: 0 all is well, 1 violated, 2 usage or spec error, 3 inconclusive, 4 internal error.
-    """
+    """Check consensus protocols and their code. Start with `ionian check raft`."""
 
 
 def run(arguments: Sequence[str] | None = None) -> int:

@@ -48,7 +48,7 @@ class RefineCommand(SpecCommand):
 @long_search_options
 @output_options
 def refine(*, protocol: Protocol, abstract: str, save: Path | None, resume: Path | None, output: Output, **asked: Any) -> int:
-    """Check that a protocol refines a simpler one.
+    """Check that a protocol behaves like a simpler one.
 
     SPEC says what its state means in ABSTRACT: its refinement mapping. Every step of SPEC must be a step of ABSTRACT, or a stutter, which
     changes nothing there. Try: `ionian refine paxos voting`, `ionian refine raft replicated-log`.

@@ -74,7 +74,7 @@ def refine_impl(
     html_file: Path | None,
     json_file: Path | None,
 ) -> int:
-    """Check that an implementation follows its spec.
+    """Test that an implementation follows its spec.
 
     NAME is raft, paxos or multi-paxos: the code in impl/ that is checked. For a Raft of your own in Python, name the
     function that makes a node: my_package.raft:make_node (docs/check-a-refactor.md).

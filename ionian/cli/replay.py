@@ -23,7 +23,7 @@ from spec.language import Protocol
 @full_option
 @html_option
 def replay(file: str, full: bool, html_file: Path | None) -> int:
-    """Check a saved trace step by step, and show it.
+    """Check a saved counterexample step by step, and show it.
 
     FILE is a trace that `--itf` has written. For a recorded run of a Raft, use `ionian trace validate`.
 

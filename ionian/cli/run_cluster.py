@@ -170,7 +170,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
 def run_cluster(
     *, protocol: str, model: str, seed: int, runs: int, full: bool, history_file: Path | None, trace_file: Path | None, json_file: Path | None, **asked: Any
 ) -> int:
-    """Test a simulated cluster under faults.
+    """Run the code in a simulated cluster, under faults.
 
     PROTOCOL is raft, multi-paxos or paxos: the code in impl/ that runs. Clients read and write while nodes crash, messages get
     lost, disks are slow, clocks drift and Raft's members change.

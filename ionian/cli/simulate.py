@@ -19,7 +19,7 @@ from spec.language import Protocol
 @property_option
 @output_options
 def simulate(*, protocol: Protocol, engine: str, seed: int, walks: int, steps: int, uniform: bool, properties: tuple[str, ...], output: Output) -> int:
-    """Check random runs, also of large clusters.
+    """Check random runs of a spec, also of large clusters.
 
     Every property of SPEC is checked at every step. If no violation is found, there may still be one in a run that was not tried.
     The walks prefer rare actions and rare values. The verdict names the actions and witnesses that they did not reach.

@@ -110,9 +110,10 @@ def print_result(out: Console, result: Result, *, full: bool = False, stats: boo
     """
     print_origin(out, result.origin)
     put(out, _searched(result), 0, style="dim")
-    _print_audit(out, result, stats)
     print_warnings(out, result)
     if stats:
+        _print_reductions(out, result)
+        _print_audit(out, result)
         _print_coverage(out, result)
         _print_constraints(out, result)
         put(out, _figures(result), 0)
@@ -162,14 +163,16 @@ def _print_command(out: Console, command: str, style: str) -> None:
 def _searched(result: Result) -> str:
     """What the search covered, in one sentence."""
     bounds = result.bounds
-    found = [f"{counted(result.distinct_states, 'state')}, up to {counted(result.depth, 'step')} from {bounds.start or 'the start'}"]
-    if result.cover:
-        found[0] += " (sends not counted)"
+    found = [_states(result)]
+    # The depth of covering leaves out the steps that only send, so it is not the length of a run.
+    if not result.cover:
+        found.append(f"up to {counted(result.depth, 'step')} from {bounds.start or 'the start'}")
+    elif bounds.start:
+        found.append(f"from {bounds.start}")
     if result.scope_ends:
         found.append(f"{number(result.scope_ends)} of them {'end' if result.scope_ends > 1 else 'ends'} only because of the scope")
     if result.endless_ends:
         found.append(f"{counted(result.endless_ends, 'endless run')} not judged, because the scope ends {'it' if result.endless_ends == 1 else 'them'}")
-    found += reductions(result)
     if bounds.max_depth is not None:
         found.append(f"at most {bounds.max_depth} steps deep")
     if bounds.actions:
@@ -187,16 +190,32 @@ def _searched(result: Result) -> str:
     return ", ".join([*found, duration(result.compile_seconds + result.seconds)])
 
 
+def _states(result: Result) -> str:
+    """The number of states, and whether it is less than that of all reachable states."""
+    states = counted(result.distinct_states, "state")
+    return f"{states} after reductions" if reductions(result) else states
+
+
 def reductions(result: Result) -> list[str]:
     """The reductions that were used, in words."""
     history = [f"unread history ignored ({', '.join(result.ignored)})"] if result.ignored else []
-    return ["symmetry reduction"] * result.symmetry + ["partial-order reduction, dead messages dropped"] * result.eager + ["covering"] * result.cover + history
+    return [
+        *["symmetry"] * result.symmetry,
+        *["partial-order reduction, dead messages dropped"] * result.eager,
+        *["covering (depths leave out steps that only send)"] * result.cover,
+        *history,
+    ]
 
 
-def _print_audit(out: Console, result: Result | Simulation, stats: bool) -> None:
+def _print_reductions(out: Console, result: Result) -> None:
+    if used := reductions(result):
+        put(out, f"reductions: {', '.join(used)}", 0, style="dim")
+
+
+def _print_audit(out: Console, result: Result | Simulation) -> None:
     """Say that CPython has repeated a sample of a native search."""
     if result.audited_states and EXIT_STATUS[result.verdict] == 0:
-        states = counted(result.audited_states, "state") if stats else "the states"
+        states = counted(result.audited_states, "state")
         put(out, f"audit: CPython agrees on a sample of {states}", 0, style="dim")
 
 
@@ -347,11 +366,12 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
     """Print the report: what was compared, the counterexample with its last step in the abstract protocol, and the verdict."""
     print_origin(out, result.origin)
     depth = "" if result.bounds.max_depth is None else f", at most {result.bounds.max_depth} steps deep"
-    compared = f"{counted(result.distinct_states, 'state')}, {counted(result.transitions, 'step')} compared with {result.abstract}"
-    put(out, ", ".join([compared, *reductions(result), duration(result.seconds)]) + depth, 0, style="dim")
-    _print_audit(out, result, stats)
+    compared = f"{counted(result.transitions, 'step')} compared with {result.abstract}"
+    put(out, f"{_states(result)}, {compared}, {duration(result.seconds)}{depth}", 0, style="dim")
     print_warnings(out, result)
     if stats:
+        _print_reductions(out, result)
+        _print_audit(out, result)
         put(out, f"{result.engine} engine, mapping `{result.mapping}`, depth {result.depth}", 0)
     out.print()
     if result.trace is not None:
@@ -374,9 +394,9 @@ def print_simulation(out: Console, result: Simulation, *, full: bool = False, st
     print_origin(out, result.origin)
     walked = f"{counted(result.walks, 'walk')}, {counted(result.steps, 'step')}, {counted(result.distinct_states, 'state')}"
     put(out, f"{walked}, seed {result.seed}, {duration(result.compile_seconds + result.seconds)}", 0, style="dim")
-    _print_audit(out, result, stats)
     print_warnings(out, result)
     if stats:
+        _print_audit(out, result)
         _print_coverage(out, result)
     print_end(out, result, _after_walks(result), full=full)
 

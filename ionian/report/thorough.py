@@ -46,11 +46,8 @@ def print_climb(out: Console, climb: Climb, *, full: bool = False, stats: bool =
     if climb.trace is not None:
         return
     green = climb.green
-    used = dict.fromkeys(name for result in green for name in reductions(result))
-    if used:
-        put(out, ", ".join(used), 0, style="dim")
-    if green and all(result.audited_states for result in green):
-        put(out, "audit: CPython agrees on a sample of the states of each scope", 0, style="dim")
+    if any(map(reductions, green)):
+        put(out, "states are counted after reductions", 0, style="dim")
     for warning in dict.fromkeys(text for result in green for text in result.warnings):
         put(out, f"warning: {warning}", 0, style="yellow")
     out.print()

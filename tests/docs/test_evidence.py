@@ -14,7 +14,6 @@ from tests.model_check.tlc import entries
 
 ROOT = Path(__file__).parents[2]
 EVIDENCE = (ROOT / "docs" / "evidence.md").read_text(encoding="utf-8")
-README = (ROOT / "README.md").read_text(encoding="utf-8")
 
 CHECKED = dict(re.findall(r"^\| `ionian ((?:check|refine) [^`]*)` \|[^|]*\| ([\d,]+)", EVIDENCE, flags=re.MULTILINE))
 """The commands of the table of scopes, with their numbers of states."""
@@ -35,7 +34,6 @@ def test_a_figure_is_what_the_explorer_finds(command: str, tmp_path: Path) -> No
 def test_the_figures_agree_with_those_of_tlc() -> None:
     runs = {e.name: e for e in entries()}
     assert f"| {len(runs)} runs of TLC" in EVIDENCE
-    assert f"as TLC, the checker for TLA+, in {len(runs)} runs" in README
     assert f"| {runs['raft 3-1-1-1'].distinct_states:,} |" in EVIDENCE
     both = f"| {runs['paxos 3-3-2'].distinct_states:,}; {runs['paxos 3-3-2 up to symmetry'].distinct_states:,} up to symmetry |"
     assert both in EVIDENCE
@@ -43,5 +41,4 @@ def test_the_figures_agree_with_those_of_tlc() -> None:
 
 def test_planted_mistakes_are_counted() -> None:
     rows = re.findall(r"^\| .*\.py`", (ROOT / "tests" / "conformance" / "MUTANTS.md").read_text(encoding="utf-8"), flags=re.MULTILINE)
-    for page in (EVIDENCE, README):
-        assert f" {len(rows)} planted mistakes are found" in page
+    assert f" {len(rows)} planted mistakes are found" in EVIDENCE

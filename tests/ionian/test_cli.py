@@ -130,11 +130,13 @@ def test_servers_are_nodes(capsys):
     assert capsys.readouterr().out.startswith("raft --index 1 --nodes 2 ")
 
 
-def test_every_command_has_a_summary_that_fits_80_columns(capsys):
+def test_help_has_every_command_on_one_screen(capsys):
     assert run(["--help"]) == 0
-    commands = re.findall(r"^  (\w+(?: impl)?)  +(\S.*)$", capsys.readouterr().out.split("Check a protocol:")[1], flags=re.MULTILINE)
-    assert {name for name, _ in commands} == {name for names in COMMANDS.values() for name in names}
-    assert [summary for _, summary in commands if len(summary) > 55 or summary.endswith("...")] == []
+    lines = capsys.readouterr().out.splitlines()
+    assert len(lines) < 24, "the prompt takes the last line"
+    assert max(map(len, lines)) < 80
+    commands = re.findall(r"^\w* +(\w+(?: impl)?)  +[A-Z]", "\n".join(lines), flags=re.MULTILINE)
+    assert commands == [name for names in COMMANDS.values() for name in names]
 
 
 def test_help_of_a_spec_shows_its_scope(capsys):

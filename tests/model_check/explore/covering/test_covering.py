@@ -198,7 +198,7 @@ def test_first_states_and_limits(load_spec, monkeypatch):
 def test_the_command_line(tmp_path, capsys):
     def result(*words):
         report = tmp_path / "report.json"
-        assert run(["check", "raft", "--nodes", "2", "--terms", "1", "--index", "1", *words, "--json", str(report)]) == 0
+        assert run(["check", "raft", "--nodes", "2", "--terms", "1", "--index", "1", *words, "--stats", "--json", str(report)]) == 0
         found, printed = json.loads(report.read_text()), " ".join(capsys.readouterr().out.split())
         assert ("dropped, covering" in printed) == found["cover"]
         return found["cover"], found["distinct_states"], "warning: no covering" in printed

@@ -100,5 +100,5 @@ def test_random_protocols_with_history(seeds, tmp_path):
 
 
 def test_the_report_names_what_was_ignored(capsys):
-    run(["check", f"{token_history.__file__}:Token"])
+    run(["check", f"{token_history.__file__}:Token", "--stats"])
     assert "unread history ignored (origin, moves, gave)" in " ".join(capsys.readouterr().out.split())

@@ -227,7 +227,7 @@ def test_the_report_says_so(capsys: pytest.CaptureFixture[str], tmp_path: Path) 
     """The reduction stands in the report and in the JSON."""
     rule, report = "leader needs a majority of votes", tmp_path / "report.json"
     scope = ["--nodes", "2", "--terms", "1", "--index", "1", "--values", "1"]
-    assert run(["check", "raft", *scope, "--eager", "--engine", "interpreter", "--without", rule, "--json", str(report)]) == 1
+    assert run(["check", "raft", *scope, "--eager", "--engine", "interpreter", "--without", rule, "--stats", "--json", str(report)]) == 1
     printed = " ".join(capsys.readouterr().out.split())
     assert "partial-order reduction, dead messages dropped" in printed
     assert "after 5 steps; --no-eager finds the shortest run" in printed
