@@ -19,7 +19,7 @@ def check(path: Path) -> None:
     if path.suffix not in SUFFIXES:
         raise LatencyError(f"{path}: the name of a picture ends in {' or '.join(SUFFIXES)}")
     if importlib.util.find_spec("matplotlib") is None:
-        raise LatencyError("drawing needs matplotlib: pip install -e '.[graph]'")
+        raise LatencyError("drawing needs matplotlib: pip install matplotlib")
 
 
 def draw(studies: Sequence[Study], title: str, path: Path) -> None:

@@ -8,6 +8,7 @@ import click
 
 from ionian.cli.common import SpecCommand
 from ionian.report.check import console
+from model_check.behaviour.extras import install_command
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.specs import find_protocol
 from spec.language import IonianError, Protocol
@@ -49,7 +50,7 @@ def _serve(protocol: Protocol, host: str, port: int | None, page: str, file: Bin
     try:
         from ionian.explorer import files, server  # noqa: PLC0415  # an extra
     except ModuleNotFoundError as error:
-        raise IonianError(f"the explorer needs {error.name}: pip install -e '.[explorer]'") from None
+        raise IonianError(f"the explorer needs {error.name}: {install_command('explorer')}") from None
     site = server.Site(protocol)
     if file is not None:
         with live_line(console(stderr=True), f"opening {file.name}"):

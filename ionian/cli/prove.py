@@ -17,6 +17,7 @@ from ionian.cli.files import json_option, output_option, write_json
 from ionian.cli.suggesting import suggest_lemmas
 from ionian.former.options import resume_option, smt_option
 from ionian.report.check import console
+from ionian.report.lemma_list import lemmas_by_topic, print_lemmas
 from ionian.report.proof import print_proof
 from ionian.report.why import print_why
 from model_check.behaviour.progress import live_line
@@ -24,9 +25,13 @@ from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.prove.proof import Proof, Selection
 from model_check.prove.proof import prove as run_proof
 from model_check.prove.prover import Discharge, Limits
+from model_check.prove.switched_off import provable_part
 from model_check.prove.why import why as explain_lemma
 from proofs import find_proof
 from spec.former_names import present_name
+
+_ALL_LEMMAS = "*"
+"""The value of `--why` if no name follows it."""
 
 
 class ProveCommand(click.Command):
@@ -52,7 +57,14 @@ class ProveCommand(click.Command):
 @click.command(cls=ProveCommand)
 @click.argument("spec")
 @click.option("--lemma", "lemmas", multiple=True, metavar="NAME", help="Prove only this lemma or property, and the lemmas that it needs (may be repeated).")
-@click.option("--why", metavar="LEMMA", help="Explain a lemma instead of proving: what it needs, what needs it, and a step that goes wrong without it.")
+@click.option(
+    "--why",
+    metavar="LEMMA",
+    is_flag=False,
+    flag_value=_ALL_LEMMAS,
+    help="Explain a lemma instead of proving: what it needs, what needs it, and a step that goes "
+    "wrong without it. Without a name, list the lemmas.",
+)
 @click.option(
     "--action",
     "actions",
@@ -117,6 +129,8 @@ def prove(
         others = {"--lemma": lemmas, "--action": actions, "--without": without, "--graph": graph_file, "--smt": smt_folder, "--suggest": suggesting}
         if given := [name for name, value in others.items() if value]:
             raise click.UsageError(f"--why explains one lemma of the whole proof; leave out {' and '.join(given)}")
+        if why == _ALL_LEMMAS:
+            return _list_lemmas(spec, json_file)
         return _explain(spec, why, Limits(timeout, seed, max_memory), json_file)
     if suggesting:
         narrower = {"--lemma": lemmas, "--action": actions, "--without": without, "--graph": graph_file, "--json": json_file, "--smt": smt_folder}
@@ -149,6 +163,15 @@ def _counting(show: Callable[[str], None], more_may_follow: bool) -> Callable[[D
         show(f"{found[True]} of {count} obligations proved{rest}")
 
     return progress
+
+
+def _list_lemmas(spec: str, json_file: Path | None) -> int:
+    """`--why` without a name."""
+    proof = provable_part(functools.partial(find_proof, spec))
+    topics = lemmas_by_topic(proof)
+    write_json(json_file, {"spec": proof.ir.name, "topics": topics})
+    print_lemmas(console(), spec, topics)
+    return 0
 
 
 def _explain(spec: str, lemma: str, limits: Limits, json_file: Path | None) -> int:

@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 
 import click
 
+from model_check.behaviour.extras import install_command
 from spec.language import IonianError
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -83,7 +84,7 @@ def serve(*, local: int | None, **options: Any) -> int:
     except ModuleNotFoundError as error:
         if str(error.name).partition(".")[0] not in _EXTRA:
             raise
-        raise IonianError(f"ionian serve needs {error.name}: pip install -e '.[serve]'") from None
+        raise IonianError(f"ionian serve needs {error.name}: {install_command('serve')}") from None
     given = flags.Flags(**{name: value for name, value in options.items() if value is not None})
     try:
         if local is not None:

@@ -11,6 +11,7 @@ from spec.language import IonianError
 _MARKS = {"spec": "language", "impl": "raft"}
 """The packages that users edit. Each has a folder that distinguishes it from other packages of the same name."""
 _WITHOUT_SPEC = ("linearize", "serve", "inspect")
+_ONLY_SHOWING = ("list", "explore", "play", "export")
 
 
 def check_sources() -> None:
@@ -28,8 +29,9 @@ def check_sources() -> None:
 
 def elsewhere(command: Sequence[str]) -> str:
     """The folder that a command has checked, such as `spec/ in FOLDER`. Empty for the current folder, and for a spec that is named by its path."""
-    # Histories and servers need no spec.
+    # Histories and servers need no spec, and a command that shows a spec checks nothing.
     own = not command or command[0] in _WITHOUT_SPEC
+    own = own or command[0] in _ONLY_SHOWING or any(word.startswith("--why") for word in command)
     own = own or any(".py" in word or word in ("-h", "--help", "--version") for word in command)
     if own or any(_copies(Path.cwd())):
         return ""

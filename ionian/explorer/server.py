@@ -31,6 +31,7 @@ from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.play import Game, Task
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.search import Search
+from ionian.explorer.sizes import size_label
 from ionian.explorer.view import proof_view, recorded_view, view
 from spec.language import IonianError, Protocol
 
@@ -95,6 +96,7 @@ class Site:
         loader = PackageLoader("ionian.explorer", "pages")
         self.templates = Environment(loader=loader, autoescape=True, undefined=StrictUndefined, trim_blocks=True, lstrip_blocks=True)
         self.templates.globals["has_lemmas"] = self.lemmas.exist
+        self.templates.globals["size_label"] = size_label
         self.templates.filters["prose"] = _prose
         # Browsers keep style and script until this changes, so that a step is one request.
         self.templates.globals["version"] = _digest(b"".join(file.read_bytes() for file, _ in self.assets.values()))

@@ -15,6 +15,7 @@ from ionian.cli.common import SpecCommand
 from ionian.cli.files import writable
 from ionian.former.dot import digraph, quoted
 from ionian.report.check import console
+from model_check.behaviour.extras import install_command
 from model_check.behaviour.files import write_file
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.verdict import as_json
@@ -81,7 +82,7 @@ def _svg(states: Graph) -> str:
     try:
         from matplotlib import figure, rc_context  # noqa: PLC0415  # an extra
     except ImportError:
-        raise IonianError("drawing needs matplotlib: pip install -e '.[graph]'") from None
+        raise IonianError(f"drawing needs matplotlib: {install_command('graph')}") from None
     rows = Counter(depth for _, depth in states.nodes(data="depth"))
     picture = figure.Figure(figsize=(max([6, *rows.values()]), max(4, len(rows))))
     axes = picture.subplots()

@@ -13,7 +13,7 @@ Modules:
 - `thorough.py`: `check --thorough`, and the rules that a scope cannot test.
 - `bounded.py`, `proof.py`, `cross_check.py`: `bmc` and `induct`, `prove`, and what CPython searched for them.
 - `code_proof.py`: `prove impl`.
-- `why.py`, `inference.py`: `prove --why`, `prove --suggest`.
+- `why.py`, `lemma_list.py`: `prove --why`, with and without a name. `inference.py`: `prove --suggest`.
 - `conformance.py`, `traces.py`, `histories.py`, `latency.py`: `refine impl`, `trace validate`, `linearize`, `latency`.
 - `lanes.py`, `style.css`: how lanes look.
 - `page.py`, `recording.py`: the page of a trace, and the run of an implementation on it.

@@ -116,7 +116,7 @@ def print_counterexample_to_induction(
         put(out, f"{what}:", 0, style="bold yellow")
         print_change(out, *found.images)
     else:
-        put(out, "This step reads an expression that has no value:" if found.without_value else f"{word} {found.goal}", 0, style="bold yellow")
+        put(out, "This step evaluates an undefined expression:" if found.without_value else f"{word} {found.goal}", 0, style="bold yellow")
         if found.without_value:
             put(out, found.without_value, 2)
     if found.reachable:

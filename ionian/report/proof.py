@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import shlex
+
 from rich.console import Console
 from rich.text import Text
 
@@ -22,6 +24,7 @@ from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
 from model_check.prove.proof import Proof, scope_of
 from model_check.prove.prover import Discharge
 from spec.language import Protocol, ir
+from spec.language.errors import short_path
 
 _MARKS = {"unsat": ("·", "green"), "sat": ("x", "bold red"), "unknown": ("?", "bold yellow"), "not tried": ("-", "dim")}
 _SLOWEST, _LISTED = 3, 8
@@ -47,8 +50,24 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         command = "to check all actions, and the lemmas that this needs: leave out --action"
     out.print()
     print_verdict(out, proof.verdict, meaning(_meaning(proof), caveats))
-    if command:
-        out.print(Text(f"next, {command}", style="dim"), soft_wrap=True)
+    for following in filter(None, (command, _find_lemmas(proof))):
+        out.print(Text(f"next, {following}", style="dim"), soft_wrap=True)
+
+
+def _find_lemmas(proof: Proof) -> str:
+    """The command that searches for the missing lemmas. Empty if more lemmas cannot help."""
+    if proof.verdict != "not_proved" or proof.without or proof.stopped:
+        return ""
+    obligations = [found.obligation for found in proof.open]
+    facts = arithmetic_of(proof.protocol)
+    if any(each.action == INITIATION or each.lemma in facts for each in obligations):
+        return ""
+    return f"to search for the missing lemmas: ionian prove {_reference(proof.protocol)} --suggest"
+
+
+def _reference(protocol: type[Protocol]) -> str:
+    """A proof's class, as a command names it."""
+    return shlex.quote(f"{short_path(protocol.ir.place.file)}:{protocol.ir.name}")
 
 
 def _print_extent(out: Console, proof: Proof) -> None:
@@ -100,7 +119,7 @@ def _what_is_open(proof: Proof, found: Discharge) -> str:
     action, lemma = found.obligation.action, found.obligation.lemma
     mapping = next((m for m in proof.protocol.ir.refinements if m.name == lemma), None)
     if lemma == DEFINED:
-        what = f"{'a property' if action == IMPLICATION else action} reads an expression that has no value; add a guard or a lemma"
+        what = f"{'a property' if action == IMPLICATION else action} evaluates an undefined expression; add a guard or a lemma"
     elif mapping is not None:
         abstract = mapping.target.__name__
         what = f"an initial state is not one of {abstract}" if action == INITIATION else f"{action} takes a step that {abstract} does not have"
@@ -133,7 +152,7 @@ def _print_small_step(out: Console, protocol: type[Protocol], without: frozenset
     sizes = "".join(f" {scope_option(name, protocol)} {size}" for name, size in step.sizes.items())
     removed = "".join(f" --without {rule}" for rule in sorted(without))
     asked = "" if found.explanation is None else f" --property {obligation.lemma}"
-    return f"to see whether state 0 can be reached: ionian induct {_place(protocol.ir.place).rpartition(':')[0]}:{protocol.ir.name}{sizes}{removed}{asked}"
+    return f"to see whether state 0 can be reached: ionian induct {_reference(protocol)}{sizes}{removed}{asked}"
 
 
 def _meaning(proof: Proof) -> str:

@@ -24,31 +24,32 @@ _MOST_OPEN = 4
 
 
 def print_why(out: Console, found: Why) -> None:
-    """Print the whole answer."""
+    """Print the whole answer. The explanation comes last, so that it stays on the screen."""
     stated = found.stated
+    if found.example is None:
+        put(out, _no_example(found), 0)
+    else:
+        _print_example(out, found.example)
+    out.print()
+    _print_links(out, found)
+    if found.open:
+        names = abridged([f"{o.action}/{o.lemma}" for o in found.open], _MOST_OPEN)
+        put(out, f"not proved, so these lists may lack lemmas: {', '.join(names)}", 0, style="yellow")
+        put(out, "to see which steps are open, leave out --why", 0, style="dim")
+    elif found.from_ledger:
+        put(out, f"The lists are from {ledger_of(found.protocol).name}. Without --why, Z3 checks the proof.", 0, style="dim")
+    out.print()
     says, _, reason = (" ".join(part.split()) for part in stated.doc.partition("\n\n"))
     put(out, f"{stated.name}  ({shown_place(stated.place.file, stated.place.line)})", 0, style="bold")
     for paragraph in filter(None, (says, reason)):
         put(out, paragraph, 0, first=2)
-    out.print()
-    _print_links(out, found)
-    out.print()
-    if found.example is None:
-        put(out, _no_example(found), 0)
-    else:
-        _print_example(out, stated.name, found.example)
-    if found.open:
-        names = abridged([f"{o.action}/{o.lemma}" for o in found.open], _MOST_OPEN)
-        put(out, f"not proved, so these lists may lack lemmas: {', '.join(names)}", 0, style="yellow")
-        put(out, "next, to see why: leave out --why", 0, style="dim")
-    elif found.from_ledger:
-        put(out, f"The lists are from {ledger_of(found.protocol).name}. Without --why, Z3 checks the proof.", 0, style="dim")
 
 
 def _print_links(out: Console, found: Why) -> None:
     """Print what the lemma needs and what needs it, each with the actions that are concerned."""
     needs = _by_lemma([(link.lemma, link) for link in found.needs])
     users = _by_lemma([(link.obligation.lemma, link) for link in found.needed_by])
+    put(out, f"The place of {found.stated.name} in the proof:", 0, style="bold")
     for links, strong, weak in ((needs, "needs", "uses"), (users, "needed by", "used by")):
         if not links:
             put(out, f"{strong}: no other lemma", 0)
@@ -59,7 +60,7 @@ def _print_links(out: Console, found: Why) -> None:
             for name in names:
                 actions = [link.obligation.action for link in links[name] if link.needed == is_needed]
                 where = ", ".join("in the same state" if a == IMPLICATION else a for a in actions)
-                put(out, f"{'every expression has a value' if name == DEFINED else name} ({where})", 2)
+                put(out, f"{'no expression is undefined' if name == DEFINED else name} ({where})", 2)
     written = dict(found.protocol.ir.rules)
     for rule in found.rules:
         put(out, f"rests on the rule: {written[rule]}", 0)
@@ -73,16 +74,17 @@ def _by_lemma(links: Sequence[tuple[str, Link]]) -> Mapping[str, list[Link]]:
 
 
 def _no_example(found: Why) -> str:
+    name = found.stated.name
     if found.needs or found.needed_by or found.open:
-        return "No step was found that goes wrong without it."
-    return "No step goes wrong without it: the proof of no other lemma assumes it."
+        return f"No step was found that goes wrong without {name}."
+    return f"No step goes wrong without {name}: the proof of no other lemma assumes it."
 
 
-def _print_example(out: Console, name: str, found: Confirmed) -> None:
+def _print_example(out: Console, found: Confirmed) -> None:
     """Print the heading, the first state, the step, and what is false before and after it."""
     question, cluster = found.question, found.cluster
     goal = question.obligation.lemma
-    put(out, _heading(name, found), 0, style="bold")
+    put(out, _heading(found), 0, style="bold")
     sizes = ", ".join(f"{sort}={size}" for sort, size in cluster.scope.sizes.items())
     put(out, f"   0  a state ({sizes}), as at the start but:", 6, first=0)
     for line in _differences(cluster.initial_states()[0], found.states[0], _read_variables(found)):
@@ -99,17 +101,16 @@ def _print_example(out: Console, name: str, found: Confirmed) -> None:
     put(out, f"CPython confirms this. {others} in state 0.", 0)
 
 
-def _heading(name: str, found: Confirmed) -> str:
+def _heading(found: Confirmed) -> str:
     question = found.question
     action, goal = question.obligation.action, question.obligation.lemma
     if question.rule:
         missing = f'the rule "{dict(found.cluster.ir.rules)[question.rule]}"'
     else:
-        first, *theorems = question.lost
-        missing = "it" if first == name else first
+        missing, *theorems = question.lost
         missing += f" (and so without {listed(theorems)})" if theorems else ""
     if goal == DEFINED:
-        return f"Without {missing}, {'a property' if action == IMPLICATION else action} reads an expression that has no value:"
+        return f"Without {missing}, {'a property' if action == IMPLICATION else action} evaluates an undefined expression:"
     for mapping in found.cluster.ir.refinements:
         if mapping.name == goal:
             return f"Without {missing}, {action} takes a step that {mapping.target.__name__} does not have:"

@@ -27,6 +27,7 @@ one row for each step, one column for each node.
 Also in this folder:
 
 - `specs.py`, `spec_modules.py`: find the protocol that a command names, and import its file.
+- `extras.py`: the command that installs an optional part of Ionian.
 - `scope_limits.py`, `nesting.py`: refuse a scope that no search can begin, and a spec that is nested too deeply.
 - `known_kinds.py`: translations refuse kinds of IR nodes that they do not know.
 - `evaluation.py`, `trace.py`: steps and behaviours under CPython.

@@ -22,6 +22,16 @@ _COUNTING: dict[type[ir.Expr], str] = {
     ir.Ordinal: "a plain number",
 }
 
+_INSTEAD = {
+    "`len`": "write `not s` for an empty set, `all(a == b for a in s for b in s)` for at most one "
+    "member, and `is_quorum(s, Node)` for a majority",
+    "`Channels`": "keep the messages in a set",
+    "`subsets`": "let the action take the set as a parameter",
+    "a map inside another type": "use a map with several keys, or several variables",
+    "an enumeration as the key of a map": "use a variable for each member of the enumeration",
+}
+"""What a user can write in the place of a construct that is refused."""
+
 _KNOWN = {
     *(ir.Const, ir.Name, ir.Read, ir.Entry, ir.Field, ir.RecordExpr, ir.Some, ir.Unwrap, ir.IsNone),
     *(ir.Compare, ir.Junction, ir.Not, ir.Conditional, ir.Quantifier, ir.First, ir.Call, ir.LetIn),
@@ -92,4 +102,6 @@ def _is_over_subsets(node: object) -> bool:
 
 
 def _refuse(found: str, place: ir.Place) -> None:
-    raise place.error(f"{found} has no unbounded form; `ionian bmc` and `ionian check` have one, at a scope")
+    checked = "`ionian bmc` and `ionian check` have one, at a scope"
+    instead = f". For a proof, {_INSTEAD[found]}" if found in _INSTEAD else ""
+    raise place.error(f"{found} has no unbounded form; {checked}{instead}")

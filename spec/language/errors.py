@@ -47,7 +47,12 @@ def short_path(file: str) -> str:
 @functools.lru_cache(maxsize=256)
 def _relative_to(current: str, file: str) -> str:
     path = Path(file)
-    return next((str(path.relative_to(folder)) for folder in (current, _INSTALLED) if path.is_relative_to(folder)), file)
+    # The environment may lie within the current folder, and nobody edits the files there.
+    is_packaged = _INSTALLED.name.endswith("-packages")
+    for folder in (_INSTALLED, current) if is_packaged else (current, _INSTALLED):
+        if path.is_relative_to(folder):
+            return str(path.relative_to(folder))
+    return file
 
 
 def running_line(module: str) -> int:

@@ -96,6 +96,23 @@ def test_the_command_prints_the_suggestion_as_shown(capsys: pytest.CaptureFixtur
 
 
 @pytest.mark.slow
+def test_an_open_proof_names_the_command_that_completes_it(capsys, monkeypatch) -> None:
+    monkeypatch.chdir(DOCS)
+    assert run(["prove", "two_phase_commit.py", "--jobs", "1"]) == 3
+    *_, last = capsys.readouterr().out.splitlines()
+    purpose, command = last.split(": ionian ")
+    assert purpose == "next, to search for the missing lemmas"
+    assert run(command.split()) == 0
+
+
+@pytest.mark.slow
+def test_no_lemma_is_sought_for_a_removed_rule(capsys) -> None:
+    spec = str(DOCS / "two_phase_commit.py")
+    assert run(["prove", spec, "--jobs", "1", "--without", "a vote is a promise"]) == 3
+    assert "--suggest" not in capsys.readouterr().out
+
+
+@pytest.mark.slow
 def test_the_command_writes_the_graph(load_spec: Load, tmp_path: Path) -> None:
     file = inspect.getfile(proof(load_spec, BEGIN, DECISION, VOTES))
     assert run(["prove", f"{file}:TwoPhaseCommitProof", "--jobs", "1", "--graph", str(tmp_path / "g.svg")]) == 0

@@ -319,7 +319,7 @@ REFUSALS = [
     (["check", "paxos", "--acceptors", "many"], ["'many' is not a valid integer"]),
     (["check", "raft", "--nodes", "three"], ["(see `ionian check raft --help`)"]),
     (["break", "raft", "--rule", "vote", "once"], ["(once); a value follows its option, in quotes if it has spaces"]),
-    (["prove", "raft", "--why"], ["'--why' requires an argument", "(see `ionian prove --help`)"]),
+    (["prove", "raft", "--lemma"], ["'--lemma' requires an argument", "(see `ionian prove --help`)"]),
     (["trace", "validate", "x", "--html"], ["(see `ionian trace validate --help`)"]),
     (["export", "tla", "paxos", "-o"], ["(see `ionian export tla --help`)"]),
     (["refine", "impl", "raft", "--seeds"], ["(see `ionian refine impl --help`)"]),

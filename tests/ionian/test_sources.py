@@ -30,15 +30,19 @@ def test_another_checkout_is_not_passed_over(tmp_path, monkeypatch, capsys, pack
 @pytest.mark.parametrize(
     ("command", "checked"),
     [
-        (["list", "raft"], f"spec/ in {ROOT}"),
+        (["check", "raft"], f"spec/ in {ROOT}"),
         (["trace", "validate", "run.ndjson"], f"spec/ in {ROOT}"),
         (["refine", "raft", "voting"], f"spec/ in {ROOT}"),
         (["refine", "impl", "raft"], f"spec/ and impl/ in {ROOT}"),
         (["run", "raft"], f"impl/ in {ROOT}"),
         (["latency"], f"impl/ in {ROOT}"),
         (["linearize", "history.ndjson"], ""),
-        (["list", "--help"], ""),
-        (["list", "none.py"], ""),
+        (["check", "--help"], ""),
+        (["check", "none.py"], ""),
+        (["list"], ""),
+        (["export", "tla", "raft"], ""),
+        (["prove", "raft", "--why", "log_matching"], ""),
+        (["prove", "raft"], f"spec/ in {ROOT}"),
     ],
     ids=lambda v: " ".join(v) if isinstance(v, list) else "",
 )
@@ -50,7 +54,7 @@ def test_elsewhere_the_checked_packages_are_named(tmp_path, monkeypatch, command
 
 def test_the_last_line_names_them(tmp_path, monkeypatch, capsys) -> None:
     monkeypatch.chdir(tmp_path)
-    assert run(["list", "raft"]) == 0
+    assert run(["check", "consensus", "--engine", "interpreter"]) == 0
     assert capsys.readouterr().err.endswith(f"checked: spec/ in {ROOT}\n")
 
 

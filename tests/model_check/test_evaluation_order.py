@@ -90,7 +90,7 @@ def test_without_a_scope_neither_is_proved(guard: str, tmp_path: Path, capsys: p
     path = tmp_path / "silent.py"
     path.write_text(SILENT.replace("GUARD", guard), encoding="utf-8")
     assert run(["prove", f"{path}:Silent"]) == 3
-    assert "compare reads an expression that has no value" in capsys.readouterr().out
+    assert "compare evaluates an undefined expression" in capsys.readouterr().out
 
 
 def test_every_construct(load_spec: Callable[[str], ModuleType]) -> None:

@@ -90,8 +90,26 @@ def test_the_answer_has_the_sentence_both_lists_and_a_step(capsys):
     assert "A promise reports the acceptor's highest vote below the promised ballot." in text
     assert "needs: votes_bind (phase_1b) promises_bind (phase_2b) needed by:" in text
     assert "rests on the rule: report the highest vote" in text
-    assert "Without it, phase_2a breaks proposals_are_safe: 0 a state" in text
+    assert "Without promises_report_the_highest, phase_2a breaks proposals_are_safe: 0 a state" in text
     assert "1 phase_2a(" in text
+
+
+def test_the_explanation_stays_on_the_screen(capsys, monkeypatch):
+    monkeypatch.setenv("COLUMNS", "80")
+    assert run(["prove", "paxos", "--why", "proposals_are_safe"]) == 0
+    lines = capsys.readouterr().out.splitlines()
+    assert len(lines) > 23
+    assert any(line.startswith("proposals_are_safe  (proofs/paxos.py:") for line in lines[-23:])
+
+
+def test_without_a_name_the_lemmas_are_listed(capsys, lock, tmp_path):
+    text = says(capsys, lock, "--why", "--json", tmp_path / "list.json")
+    topics = json.loads((tmp_path / "list.json").read_text())["topics"]
+    assert topics["safety properties"] == ["mutex"]
+    names = [name for names in topics.values() for name in names]
+    assert sorted(names) == ["holders_asked", "mutex", "one_owner"]
+    assert all(name in text for name in names)
+    assert text.replace("\\ ", "").endswith("--why mutex")
 
 
 def test_a_false_part_is_shown_with_its_negation(capsys):
@@ -153,10 +171,11 @@ def test_a_lemma_without_a_step_is_only_used(capsys, tmp_path):
 
 def test_a_proof_without_files(capsys, lock):
     text = says(capsys, lock, "--why", "one_owner")
-    assert "One node owns the lock, [bold]and it is not free. needs: no other lemma needed by: mutex (take)" in text
-    assert "Without it, take breaks mutex" in text
+    assert text.endswith("One node owns the lock, [bold]and it is not free.")
+    assert "one_owner in the proof: needs: no other lemma needed by: mutex (take)" in text
+    assert "Without one_owner, take breaks mutex" in text
     assert "needs: one_owner (take) needed by: no other lemma" in says(capsys, lock, "--why", "mutex")
-    assert "No step goes wrong without it" in says(capsys, lock, "--why", "holders_asked")
+    assert "No step goes wrong without holders_asked" in says(capsys, lock, "--why", "holders_asked")
     assert [file.name for file in lock.parent.glob("*.json")] == []
 
 

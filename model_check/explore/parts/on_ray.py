@@ -8,9 +8,9 @@ import threading
 import time
 from collections.abc import Sequence
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 
+from model_check.behaviour.extras import install_command
 from model_check.behaviour.history import without_history
 from model_check.behaviour.progress import doing
 from model_check.behaviour.specs import SHIPPED, find_protocol
@@ -29,7 +29,7 @@ if not os.environ.get("RAY_ADDRESS"):
 try:
     import ray
 except ImportError:
-    raise IonianError(f"--on ray needs Ray; install it with: pip install -e '{Path(__file__).parents[3]}[ray]'") from None
+    raise IonianError(f"--on ray needs Ray; install it with: {install_command('ray')}") from None
 
 _TO_COMPILE = 600.0
 """The time in which a worker must compile its program, in seconds."""

@@ -204,5 +204,5 @@ def test_a_picture_without_matplotlib_is_refused_before_anything_is_measured(mon
     monkeypatch.setitem(__import__("sys").modules, "matplotlib", None)
     assert latency("--topology", "three-zones", "--plot", str(tmp_path / "p.svg")) == 2
     shown = capsys.readouterr()
-    assert "drawing needs matplotlib: pip install -e '.[graph]'" in shown.err
+    assert "drawing needs matplotlib: pip install matplotlib" in shown.err
     assert not shown.out

@@ -104,6 +104,20 @@ def test_a_page_changed_in_place_equals_the_page_of_its_link(raft: str, page: An
         assert page.locator("main :focus").count() == 0
 
 
+def test_the_reasons_for_impossible_steps_use_the_whole_width(raft: str, page: Any) -> None:
+    page.goto(f"{raft}/Raft?path=a0a1")
+    page.get_by_text("n1: 5 steps not possible: why?").click()
+    reasons = page.locator(".refused[open]").bounding_box()
+    assert reasons["width"] == page.locator(".cluster").bounding_box()["width"]
+    look(page)
+
+
+def test_the_sizes_say_what_they_count(raft: str, page: Any) -> None:
+    page.goto(raft)
+    labels = [label.strip() for label in page.locator(".fields label").all_inner_texts()]
+    assert labels == ["log entries", "nodes", "terms", "values"]
+
+
 def test_steps_are_taken_with_the_keyboard_alone(raft: str, page: Any) -> None:
     page.goto(raft)
     page.locator("#n2 .step").first.focus()
@@ -119,7 +133,7 @@ def test_a_link_is_a_state(raft: str, page: Any) -> None:
     follow(page.get_by_role("button", name="Remove: vote once per term"))
     assert page.locator(".badge").all_inner_texts() == ["leader", "follower", "follower"]
     assert "Removed: vote once per term" in fetched(page.url)[1]
-    page.get_by_label("node").fill("5")
+    page.get_by_label("nodes").fill("5")
     follow(page.get_by_role("button", name="Apply"))
     # Two votes are no majority of five, so the election is not won there.
     assert page.locator(".badge").all_inner_texts() == ["candidate", *["follower"] * 4]

@@ -18,6 +18,7 @@ from benchmarks.serve.clusters import IONIAN, PATIENCE, Cluster, environment, fe
 from ionian.cli.main import run
 from ionian.serve.start.flags import Flags, configure
 from ionian.serve.start.local import configure_all
+from model_check.behaviour.extras import install_command
 from tests.ionian.serve.clients import EVERYTHING, Client, Watch, etcdctl, grpc, needs_etcd, refusal
 
 
@@ -104,7 +105,7 @@ def test_etcds_variables_are_read(monkeypatch):
 def test_without_the_extra_the_command_says_what_to_install():
     program = "import sys; sys.modules['grpc'] = None; from ionian.__main__ import main; main()"
     done = subprocess.run([sys.executable, "-c", program, "serve"], capture_output=True, text=True, env=environment(), timeout=PATIENCE, check=False)
-    assert (done.returncode, done.stderr) == (2, "error: ionian serve needs grpc: pip install -e '.[serve]'\n")
+    assert (done.returncode, done.stderr) == (2, f"error: ionian serve needs grpc: {install_command('serve')}\n")
 
 
 def failure(cluster, node, *flags):

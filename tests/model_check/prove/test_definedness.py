@@ -217,8 +217,8 @@ def test_the_command_names_what_has_no_value(tmp_path, capsys, monkeypatch) -> N
     path.write_text(SPEC.replace(old, new))
     assert run(["prove", f"{path}:Logs", "--lemma", DEFINED, "--action", "step_back", "--jobs", "1"]) == 3
     out = " ".join(capsys.readouterr().out.split())
-    assert "open: step_back reads an expression that has no value; add a guard or a lemma" in out
-    assert "This step reads an expression that has no value:" in out
+    assert "open: step_back evaluates an undefined expression; add a guard or a lemma" in out
+    assert "This step evaluates an undefined expression:" in out
     assert "`self.seen[n] = self.seen[n] - 1`" in out
 
 

@@ -116,7 +116,8 @@ def test_z3_proves_what_holds_and_nothing_else(load_spec, parts, is_true):
     [
         (
             {"free": "len(self.holders) == 1"},
-            "`len` has no unbounded form; `ionian bmc` and `ionian check` have one",
+            "`len` has no unbounded form; `ionian bmc` and `ionian check` have one, at a scope. "
+            "For a proof, write `not s` for an empty set",
         ),
         ({"assumed": "low == high"}, "`low` as a whole map has no unbounded form"),
     ],

@@ -195,6 +195,14 @@ STATEMENTS = [
     ("self.flag = is_quorum({n}, «Role)", "`Role` has no quorums; only an unordered sort has quorums, such as Node"),
     ("self.flag = any(n in q for q in quorums(«Term))", "`Term` has no quorums; only an unordered sort has quorums, such as Node"),
     ("self.flag = in_force(«n)", 'the name of a rule must be plain text in quotes; write it out: "vote once per term"'),
+    (
+        "require(«self.leader)",
+        "`self.leader` has type Option[Node]; a bool is needed here: write `self.leader is not None`",
+    ),
+    (
+        "require(«self.term[n])",
+        "`self.term[n]` has type Term; a bool is needed here: write `self.term[n] != Term(0)`",
+    ),
     ("self.flag = not «n", "`n` has type Node; a value of type bool is needed here"),
     ("self.flag = «self.term == self.term", "a spec cannot compare whole maps; compare their entries: all(self.x[k] == self.y[k] for k in Node)"),
     ("self.votes = «set()", "a spec cannot call `set`; write Set() or Set({a, b})"),

@@ -1,0 +1,19 @@
+"""The words for the sizes of a scope, in the form that changes them."""
+
+from __future__ import annotations
+
+from model_check.behaviour.trace import scope_option
+from spec.language import Protocol
+from spec.language.types import SeqType
+
+
+def size_label(protocol: Protocol, name: str) -> str:
+    """What a size counts: "nodes" for the sort `node`, "log entries" for the positions of `log`."""
+    sort = protocol.sort_names().get(name)
+    if sort is None:  # a constant or a switch
+        return name.replace("_", " ")
+    for variable in protocol.ir.variables:
+        stored = variable.value_type
+        if isinstance(stored, SeqType) and stored.index == sort and not variable.channels:
+            return f"{variable.name.replace('_', ' ')} entries"
+    return scope_option(name).removeprefix("--").replace("-", " ")

@@ -1,0 +1,33 @@
+"""The report of `ionian prove --why` without a name: what can be explained."""
+
+from __future__ import annotations
+
+import shlex
+
+from rich.console import Console
+
+from ionian.report.check import print_next, put
+from spec.language import Protocol
+
+_PROPERTIES = "safety properties"
+
+
+def lemmas_by_topic(proof: type[Protocol]) -> dict[str, list[str]]:
+    """The names of a proof's safety properties, and those of its lemmas under their topics."""
+    found: dict[str, list[str]] = {}
+    for stated in proof.ir.safety_properties:
+        found.setdefault(stated.topic or _PROPERTIES, []).append(stated.name)
+    for mapping in proof.ir.refinements:
+        found.setdefault(_PROPERTIES, []).append(mapping.name)
+    return found
+
+
+def print_lemmas(out: Console, spec: str, topics: dict[str, list[str]]) -> None:
+    """Print a paragraph for each topic, and the command that explains the first name."""
+    if not topics:
+        put(out, f"{spec} has no lemma and no safety property", 0)
+        return
+    for topic, names in topics.items():
+        put(out, f"{topic}: {', '.join(names)}", 0)
+    first = next(iter(topics.values()))[0]
+    print_next(out, f"next: ionian prove {shlex.quote(spec)} --why {first}")

@@ -1,0 +1,31 @@
+"""Says how to install an optional part of Ionian, in a command that works in any folder."""
+
+from __future__ import annotations
+
+import importlib.util
+import shlex
+import shutil
+import sys
+from pathlib import Path
+
+_ROOT = Path(__file__).parents[2]
+
+
+def install_command(extra: str) -> str:
+    """The command that adds an extra, such as `explorer`, to the Ionian that is running."""
+    if not (_ROOT / "pyproject.toml").is_file():
+        # Ionian is installed, so the installer keeps it, and fetches only what the extra needs.
+        return shlex.join([*_installer(), f"ionian[{extra}]"])
+    clone = "." if _ROOT.samefile(".") else _ROOT
+    return shlex.join([*_installer(), "-e", f"{clone}[{extra}]"])
+
+
+def _installer() -> list[str]:
+    """An installer for this Python. A plain `pip` may belong to another one, as with pipx."""
+    pip = shutil.which("pip")
+    if pip is not None and Path(pip).parent == Path(sys.executable).parent:
+        return ["pip", "install"]
+    if importlib.util.find_spec("pip") is not None:
+        return [sys.executable, "-m", "pip", "install"]
+    # uv makes environments without pip.
+    return ["uv", "pip", "install", "--python", sys.executable]
