@@ -2,7 +2,7 @@
 
 It compares three ways to make runs, in the same processor time. None uses the scripted scenarios or situations.
 
-- *single events*: plain chance. Each run has 1,000 random ticks, deliveries, writes and crashes (`conformance/making/chaos.py`).
+- *single events*: plain randomness. Each run has 1,000 random ticks, deliveries, writes and crashes (`conformance/making/chaos.py`).
 - *actions*: each run has 40 random actions, such as an election that reaches some nodes (`conformance/making/schedules.py`).
 - *guided actions*: most runs repeat the shortest known way to a rare abstract state of the spec, and then take 20 random actions.
 
@@ -47,7 +47,7 @@ PAGE = """\
 `python -m benchmarks.guidance`. {machine}
 
 A search has {seconds:g} s to find a planted mistake, with {nodes} nodes. {answer}
-So few searches cannot show a small difference. `ionian refine impl` uses all three ways, but for Single-Decree Paxos only plain chance, which does best there.
+So few searches cannot show a small difference. `ionian refine impl` uses all three ways, but for Single-Decree Paxos only plain randomness, which does best there.
 """
 
 
@@ -96,7 +96,7 @@ def measure(quick: bool) -> tuple[str, bool]:
     ]
     plain, actions, guided = (sum(one[1] for one in cell) for cell in results["all"])
     print(table((f"abstract states in {2 * seconds:g} s", *WAYS), states), table(("mistake", *WAYS), rows), sep="\n\n", end="\n\n")
-    wins = f"plain chance succeeds in {plain}, larger random actions in {actions}, and actions that the spec guides in {guided}"
+    wins = f"plain randomness succeeds in {plain}, larger random actions in {actions}, and actions that the spec guides in {guided}"
     page = PAGE.format(answer=f"Of {hunts * len(MISTAKES)} searches, {wins}.", nodes=NODES, seconds=seconds, machine=conditions())
     return page, any(failed for found in correct.values() for _, failed, _ in found)
 

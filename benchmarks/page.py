@@ -17,6 +17,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeAlias
 
+from benchmarks.machines import with_named_machines
+
 ROOT = Path(__file__).parents[1]
 PERFORMANCE = ROOT / "docs" / "performance.md"
 LOAD = os.getloadavg()[0]
@@ -127,7 +129,7 @@ def with_section(page: str, section: str) -> str:
     """The page with `section` in place of the one with the same `## heading`, or else at its end."""
     parts = re.split(r"^(?=## )", page, flags=re.MULTILINE)
     by_heading = {part.partition("\n")[0]: part.strip() for part in (*parts, section) if part}
-    return "\n\n".join(by_heading.values()) + "\n"
+    return with_named_machines("\n\n".join(by_heading.values()) + "\n")
 
 
 def today() -> str:

@@ -39,8 +39,8 @@ class RaftLogs(RaftHistory):
         """If a node has voted in its current term, `voted_for` names the candidate that got the vote.
 
         `handle_request_vote` reads only `voted_for`. If a node forgot its vote, it would vote again, and `one_vote_per_term`
-        would break. This is why Figure 2 keeps `voted_for` on stable storage. A restart that forgets
-        the term as well breaks `votes_within_terms` instead, so the rule for restarts is listed there.
+        would break. This is why Figure 2 keeps `voted_for` on stable storage. A restart without stable
+        storage loses the term, too, so it breaks `votes_within_terms` instead of this lemma.
         """
         return all(self.voted_for[x.voter] == x.candidate for x in self.votes if x.term == self.current_term[x.voter])
 

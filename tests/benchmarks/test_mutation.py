@@ -33,7 +33,8 @@ def test_only_a_label_excuses_a_survivor():
         "harmless": Result("", []),
     }
     text = section(results, {"harmless": "equivalent"})
-    assert "finds 2 of them (50.0%); at first try it found 1 (25.0%)" in text
+    assert "finds 2 of them (50.0%)" in text
+    assert "unseen mutants is lower: 1 (25.0%)" in text
 
 
 def test_the_page_has_the_stored_results():

@@ -12,7 +12,10 @@ from ionian.cli.main import run
 from tests.docs import test_evidence, test_readme
 from tests.docs.pages import DOCS
 
-EXAMPLES = DOCS.parent / "examples" / "protocols"
+OTHER_PAGES = [
+    DOCS.parent / page
+    for page in ("examples/protocols/README.md", "proofs/README.md", "proofs/code.md")
+]
 TUTORIALS = {"explore-in-the-browser.md", "prove-a-spec.md", "serve.md", "traces.md"}
 """Their own tests follow these pages from top to bottom."""
 ELSEWHERE = {
@@ -35,14 +38,14 @@ QUICK = ("ionian list", "ionian export")
 
 
 def shown():
-    for page in [*sorted(DOCS.glob("*.md")), EXAMPLES / "README.md"]:
+    for page in [*sorted(DOCS.glob("*.md")), *OTHER_PAGES]:
         if page.name not in TUTORIALS:
             text = page.read_text(encoding="utf-8")
             yield from re.findall(r"`(ionian \w+ [^`\n]+)`", text)
             # In help, a remark follows three spaces.
             yield from re.findall(r"^ *(?:Example: )?(ionian \w+ .+?)(?:   .*)?$", text, flags=re.MULTILINE)
     yield "ionian prove spec/paxos.py --suggest"  # a tutorial names it in passing
-    (others,) = re.findall(r"Try also .*?\.", (DOCS / "specs.md").read_text(encoding="utf-8"))
+    (others,) = re.findall(r"Try\s+also\s[^.]*", (DOCS / "specs.md").read_text(encoding="utf-8"))
     for rule in re.findall(r"`([a-z-]+)`", others):
         yield f"ionian break deployed-raft --rule {rule}"
 

@@ -1,4 +1,7 @@
-"""docs/explore-in-the-browser.md: its commands exist, and the pages have what it names."""
+"""docs/explore-in-the-browser.md: the pages have what it names.
+
+tests/ionian/explorer/test_shown_commands.py runs its commands.
+"""
 
 from __future__ import annotations
 
@@ -21,11 +24,7 @@ def test_the_pages_have_the_buttons_that_it_names() -> None:
     assert [text for text in named if text not in PAGES] == []
 
 
-def test_its_commands_exist(capsys: pytest.CaptureFixture[str]) -> None:
-    commands = re.findall(r"^\.venv/bin/ionian (explore|play) (\S+)$", DOCUMENT, flags=re.MULTILINE)
-    assert commands == [("explore", "raft"), ("play", "raft")]
-    for command, spec in commands:
-        assert run([command, spec, "--help"]) == 0
+def test_the_levels_are_counted() -> None:
     assert "Ten short levels" in DOCUMENT
     assert len(LEVELS["Raft"]) == 10
 

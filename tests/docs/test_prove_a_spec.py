@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 import re
+import shlex
 from collections.abc import Callable
 from pathlib import Path
 from types import ModuleType
@@ -68,6 +69,17 @@ def test_without_a_rule_the_obligations_shown_are_open(load_spec: Load, rule: st
     assert still_open
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("example", RULES.split("$ ionian ")[1:], ids=["promise", "votes"])
+def test_without_a_rule_the_command_prints_what_is_shown(load_spec: Load, example: str, capsys):
+    file = inspect.getfile(proof(load_spec, BEGIN, DECISION, VOTES))
+    command, _, shown = example.replace("two_phase_commit_proof.py", file).partition("\n")
+    assert run([*shlex.split(command), "--jobs", "1"]) == 3
+    printed = capsys.readouterr().out
+    assert shown.strip() in printed
+    assert "--suggest" not in printed, "no lemma replaces a rule"
+
+
 def test_each_lemma_is_needed(load_spec: Load) -> None:
     methods = [m for block in (DECISION, VOTES) for m in re.findall(r"    @lemma.*?(?=\n    @lemma|\Z)", block, flags=re.DOTALL)]
     assert len(methods) == 4
@@ -103,13 +115,6 @@ def test_an_open_proof_names_the_command_that_completes_it(capsys, monkeypatch) 
     purpose, command = last.split(": ionian ")
     assert purpose == "next, to search for the missing lemmas"
     assert run(command.split()) == 0
-
-
-@pytest.mark.slow
-def test_no_lemma_is_sought_for_a_removed_rule(capsys) -> None:
-    spec = str(DOCS / "two_phase_commit.py")
-    assert run(["prove", spec, "--jobs", "1", "--without", "a vote is a promise"]) == 3
-    assert "--suggest" not in capsys.readouterr().out
 
 
 @pytest.mark.slow
