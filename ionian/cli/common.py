@@ -175,20 +175,20 @@ workers_option = click.option(
 )
 engine_option = click.option("--engine", type=click.Choice(ENGINES), default="native", show_default=True, help="Compiled, or CPython itself (slow, exact).")
 property_option = click.option("--property", "properties", multiple=True, metavar="NAME", help="Check only this property (may be repeated).")
-stats_option = click.option("--stats", is_flag=True, help="Also show the counts behind the verdict.")
+stats_option = click.option("--stats", is_flag=True, help="Also show the counts and methods behind the verdict.")
 full_option = click.option("--full", is_flag=True, help="Show all variables of a counterexample, step by step.")
 search_options = together(
     engine_option,
     click.option("--symmetry/--no-symmetry", default=None, help="Treat states that differ only in the names of nodes or values as one."),
-    click.option("--eager/--no-eager", default=None, help="Partial-order reduction: first take steps that only send, and drop dead messages."),
-    click.option("--cover/--no-cover", default=None, help="Covering: leave out states that only lack messages (default: on with --eager)."),
+    click.option("--eager/--no-eager", default=None, help="Send messages as early as possible, and forget those that can have no effect."),
+    click.option("--cover/--no-cover", default=None, help="Skip a state that was seen with more messages (default: on with --eager)."),
     workers_option,
     click.option("--max-memory", callback=byte_size, metavar="SIZE", help="Stop when this process needs more, e.g. 4GB; else at 80 % of the memory."),
     click.option("--max-depth", type=click.IntRange(min=0), default=None, help="Explore at most this many steps from the start."),
 )
 start_options = together(
-    click.option("--from", "from_file", type=click.Path(), metavar="FILE", help="Start at a state of the trace in FILE."),
-    click.option("--at", type=int, metavar="STEP", help="The step of that trace after which to start (default: the last)."),
+    click.option("--from", "from_file", type=click.Path(), metavar="FILE", help="Start at a state of the run that --itf has saved in FILE."),
+    click.option("--at", type=int, metavar="STEP", help="The step of that run after which to start (default: the last)."),
 )
 
 

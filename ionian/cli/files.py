@@ -47,7 +47,7 @@ def writable(ctx: click.Context, param: click.Parameter, value: Path | None) -> 
 
 json_option = output_option("--json", "json_file", help_text="Write the whole result.")
 html_option = output_option("--html", "html_file", help_text="Write the counterexample as a page for a browser.")
-result_options = together(json_option, output_option("--itf", "itf_file", help_text="Write the counterexample as a trace."), html_option)
+result_options = together(json_option, output_option("--itf", "itf_file", help_text="Save the counterexample, in the format ITF."), html_option)
 
 
 def write_counterexample(itf_file: Path | None, html_file: Path | None, protocol: Protocol, trace: Trace | None) -> None:

@@ -25,9 +25,9 @@ from spec.language import Protocol
 def replay(file: str, full: bool, html_file: Path | None) -> int:
     """Check a saved counterexample step by step, and show it.
 
-    FILE is a trace that `--itf` has written. For a recorded run of a Raft, use `ionian trace validate`.
+    FILE is a counterexample that `--itf` has written. For a trace of a Raft, use `ionian trace validate`.
 
-    Exit status: 0 the spec allows each step, and the end violates the property that the trace names; 1 a step is not allowed, or the
+    Exit status: 0 the spec allows each step, and the end violates the property that the file names; 1 a step is not allowed, or the
     property is not violated; 2 usage error.
     """
     protocol, trace = read_trace(file)

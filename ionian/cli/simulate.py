@@ -15,7 +15,7 @@ from spec.language import Protocol
 @click.option("--seed", type=int, default=0, show_default=True, help="The same seed gives the same walks.")
 @click.option("--walks", type=click.IntRange(min=1), default=100, show_default=True, help="How many walks.")
 @click.option("--steps", type=click.IntRange(min=1), default=100, show_default=True, help="How long each walk is at most.")
-@click.option("--uniform", is_flag=True, help="Give all possible actions the same chance, and do not prefer what is rare.")
+@click.option("--uniform", is_flag=True, help="Give all possible actions the same probability, and do not prefer what is rare.")
 @property_option
 @output_options
 def simulate(*, protocol: Protocol, engine: str, seed: int, walks: int, steps: int, uniform: bool, properties: tuple[str, ...], output: Output) -> int:

@@ -34,7 +34,7 @@ from spec.paxos import Paxos
 
 LARGEST_FILE = 1 << 26
 """The most bytes of a file that is opened, after decompression."""
-TOO_LARGE = f"the file is larger than {LARGEST_FILE >> 20} MB; for a longer trace, use: ionian trace validate FILE --html run.html"
+TOO_LARGE = f"the file is larger than {LARGEST_FILE >> 20} MiB; for a longer trace, use: ionian trace validate FILE --html run.html"
 _SECONDS_FOR_A_HISTORY = 60
 _MOST_SLOTS = 1 << 16
 _RECORDED = {spec_reference(spec): spec for spec in (AnyRaft, DeployedRaft, EtcdRaft, Paxos, MultiPaxos)}
