@@ -20,6 +20,7 @@ A network is a set of messages that only grows. Any message may arrive late, sev
 
 Also in this folder:
 
+- `rules/`: each named rule, with its place in the paper and the reason for it.
 - `durable_raft.py`: `deployed_raft` with writes in flight, for fixed members; proved.
 - `etcd_raft/`: Raft as etcd's library runs it; checked, not proved.
 - `elections.py`, `proposers.py`: liveness of Raft and of Paxos.

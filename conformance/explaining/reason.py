@@ -12,34 +12,24 @@ from conformance.judging.violation import NOT_SENT, RefinementViolation
 from model_check.behaviour.refusal import Refusal
 from model_check.traces.reasons import rule_of
 from spec.language.values import show
+from spec.rules import BY_SPEC
 from spec.voting import Ballot
 
 SENTENCES: Final[Mapping[str, str]] = {
-    # Raft
-    "leader needs a majority of votes": "{n} became leader with votes from {votes_granted} only; the spec requires a majority",
-    "vote once per term": "{n} voted for {m.candidate} in term {m.term}, but had already voted for {voted_for}",
-    "candidate's log must be up to date": "{n} voted for {m.candidate}, but {n}'s log is more up to date than {m.candidate}'s",
-    "handle_request_vote: ignore stale-term messages": "{n} voted for {m.candidate} in term {m.term}, but is already in term {current_term}",
-    "handle_vote_reply: ignore stale-term messages": "{n} counted a vote of term {m.term}, but is already in term {current_term}",
-    "handle_append_reply: ignore stale-term messages": "{n} accepted an AppendReply of term {m.term}, but is already in term {current_term}",
-    "AppendEntries consistency check": "{n} accepted entries after index {m.prev_log_index}, but its log differs from the leader's there",
-    "commit needs a majority": "{n} committed entry {i} before a majority was known to hold it",
-    "commit only entries of the current term": "{n} committed entry {i} of an earlier term by counting its copies (Figure 8 of the Raft paper)",
-    "leader counts what it has written": "{n} counted its own copy of an entry for a commit before it had written the entry",
-    "one change at a time": "{n} appended a configuration before the last one was committed",
-    "end the joint configuration first": "{n} began a change within a joint configuration",
-    "a simple change concerns one voter": "{n} changed several voters without a joint configuration",
-    "commit before a change": "{n} changed a voter before it had committed an entry of its term",
-    "any(t <= self.current_term[p] for p in Node)": "{n} adopted term {t}, but no election of that term has started",
-    # Paxos
-    "self.below(self.max_bal[a], m.ballot)": "{a} promised ballot {m.ballot}, but had already promised that ballot or a higher one",
-    "keep the promise": "{a} accepted a value in ballot {m.ballot}, but had promised a higher ballot",
-    "promises from a quorum": "a value was proposed in ballot {b} without promises from a majority",
-    "adopt the value of the highest vote": "{v} was proposed in ballot {b}, but a promise reports a vote for another value",
-    "one value per ballot": "a second value was proposed in ballot {b}",
-    "one value per ballot and slot": "a second value was proposed in ballot {b} for slot {s}",
+    **{
+        f"{action}: {rule.name}": sentence
+        for rules in BY_SPEC.values()
+        for rule in rules
+        for action, sentence in rule.violations.items()
+    },
+    "adopt_term: any(t <= self.current_term[p] for p in Node)": (
+        "{n} adopted term {t}, but no election of that term has started"
+    ),
+    "phase_1b: self.below(self.max_bal[a], m.ballot)": (
+        "{a} promised ballot {m.ballot}, but had already promised that ballot or a higher one"
+    ),
 }
-"""What the implementation did wrong. The key is the rule that forbids it, also with the name of an action, or a guard without a rule."""
+"""What the implementation did wrong. The key is an action, and its rule or guard that forbids it."""
 
 _ABOUT: Final[Mapping[str, tuple[str, ...]]] = {
     "become_leader": ("role",),
@@ -85,9 +75,8 @@ def _in_words(text: str, words: Mapping[str, str]) -> str:
 
 
 def _rule(r: Refusal) -> str:
-    """The rule of a guard, or the guard itself."""
-    rule = rule_of(r) or r.conjunct
-    return rule if rule in SENTENCES else f"{r.step.action}: {rule}"
+    """The key of a guard in `SENTENCES`."""
+    return f"{r.step.action}: {rule_of(r) or r.conjunct}"
 
 
 def _sentence(r: Refusal, words: Mapping[str, str]) -> str:

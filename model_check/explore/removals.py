@@ -17,8 +17,9 @@ from model_check.behaviour.verdict import Judged, as_json
 from model_check.behaviour.wording import counted
 from model_check.explore.contract import Progress
 from model_check.explore.result import Result
-from model_check.explore.rule_removal import Experiment, RemovalResult, is_shipped, search_all
+from model_check.explore.rule_removal import Experiment, RemovalResult, search_all
 from spec.language import Protocol, Scope
+from spec.rules import is_shipped
 
 SECONDS_WITH_ALL_RULES = 10.0
 """For each scope. A search that finds nothing visits all states, and may take hours."""

@@ -1,7 +1,7 @@
 """Removes each safety rule of a protocol in turn: which property then fails, and after how many steps?
 
-The table of experiments has a scope for each rule that is just large enough. If a search is deep, constraints keep it small. A violation
-found under constraints is still a violation of the protocol without the rule, and CPython replays it step by step.
+For a shipped spec, `spec/rules/` names a search for each rule. CPython replays each violation step
+by step.
 
 The length is the shortest at this scope or, with constraints, the shortest within them. Covering visits far fewer
 states and needs no constraints, but its counterexamples may be longer.
@@ -27,7 +27,7 @@ from spec.language import IonianError, Protocol, Rung, Scope, State, ir
 from spec.language.context import QuorumSystem
 from spec.language.switches import switches_for
 from spec.language.values import rule_id
-from spec.quorums import explicit, weighted
+from spec.rules import BY_SPEC, Search, is_shipped
 
 
 @dataclass(frozen=True)
@@ -79,180 +79,23 @@ class RemovalResult:
         return {**as_json({**asked, **figures, "trace_scope": shown}), "property": self.result.property or None, "length": self.length, "seconds": self.seconds}
 
 
-_PAXOS = Scope(acceptor=3, ballot=2, value=2)
-_FIGURE_8 = (
-    "one_candidate_per_term",
-    "elections_are_won",
-    "one_vote_for_a_candidate",
-    "no_restarts",
-    "only_earlier_entries_are_sent",
-    "no_heartbeats_of_new_leaders",
-)
-_ONE_TERM = Scope(node=3, term=1, index=1, value=1)
-_TWO_TERMS = Scope(node=3, term=2, index=1, value=1)
-_FOUR_TERMS = Scope(node=3, term=4, index=1, value=1)
-_ELECTION_OF_TWO = Scope(node=2, term=1, index=1, slot=1)
-_ELECTIONS_IN_TURN = ("all_servers_vote", "no_entries", "no_pre_votes", "servers_take_turns", "disks_are_quick")
-_SAFETY = ("election_safety", "log_matching", "leader_completeness", "state_machine_safety")
+def _experiment(rule: str, search: Search) -> Experiment:
+    return Experiment(
+        rule,
+        search.scope,
+        search.constraints,
+        search.properties,
+        search.quorums,
+        search.cover,
+        search.actions,
+    )
+
 
 EXPERIMENTS: dict[str, tuple[Experiment, ...]] = {
-    "Consensus": (Experiment("choose only once", Scope(value=2)),),
-    "Voting": (
-        Experiment("keep the promise", _PAXOS),
-        Experiment("one value per ballot", _PAXOS),
-        Experiment("vote only where it is safe", _PAXOS),
-        Experiment("quorums intersect", _PAXOS, quorums={"acceptor": explicit((1,), (2, 3))}),
-    ),
-    "Paxos": (
-        Experiment("keep the promise", _PAXOS),
-        Experiment("report the highest vote", _PAXOS),
-        Experiment("adopt the value of the highest vote", _PAXOS),
-        Experiment("promises from a quorum", _PAXOS),
-        Experiment("one value per ballot", _PAXOS),
-        Experiment("quorums intersect", _PAXOS, quorums={"acceptor": explicit((1,), (2, 3))}),
-    ),
-    "Raft": (
-        Experiment("vote once per term", _ONE_TERM),
-        Experiment("leader needs a majority of votes", Scope(node=2, term=1, index=1, value=1)),
-        Experiment("votes and terms survive a restart", _ONE_TERM, properties=_SAFETY),
-        Experiment("ignore stale-term messages", _TWO_TERMS),
-        Experiment("candidate's log must be up to date", _TWO_TERMS),
-        Experiment("commit needs a majority", _TWO_TERMS),
-        Experiment("AppendEntries consistency check", _TWO_TERMS),
-        Experiment("truncate on conflict", _TWO_TERMS),
-        Experiment("clamp the leader's commit index", _TWO_TERMS),
-        Experiment("commit only entries of the current term", _FOUR_TERMS, _FIGURE_8),
-    ),
-    # Violations of the other rules are too deep for a search. tests/spec/test_etcd_raft_rules.py has a behaviour for each.
-    "EtcdRaft": (
-        Experiment("vote once per term", _ELECTION_OF_TWO, _ELECTIONS_IN_TURN),
-        Experiment("leader needs a majority of votes", _ELECTION_OF_TWO, _ELECTIONS_IN_TURN),
-        Experiment("promises wait for the disk", _ELECTION_OF_TWO, _ELECTIONS_IN_TURN),
-        Experiment("promises survive a restart", _ELECTION_OF_TWO, _ELECTIONS_IN_TURN),
-    ),
+    spec: tuple(_experiment(rule.name, rule.breaks_at) for rule in rules if rule.breaks_at)
+    for spec, rules in BY_SPEC.items()
 }
-
-
-def _deployed() -> tuple[Experiment, ...]:
-    """The experiments of DeployedRaft and AnyRaft. Each takes only the actions that its rule concerns."""
-    alone = ("timeout", "handle_request_vote", "handle_vote_reply", "become_leader", "advance_commit")
-    copies = (*alone, "append_entries", "handle_append_entries", "handle_append_reply")
-    writes = (*copies, "client_request")
-    changes = (*copies, "change_members")
-    reads = (*writes, "begin_read", "confirm_read", "answer_read")
-    leases = (*writes, "expire_lease", "read_by_lease")
-    three = Scope(node=3, term=2, index=2, value=1)
-    members = three.replace(members=1)
-    rows = (
-        ("leader counts what it has written", _TWO_TERMS, (*writes, "lose_unwritten")),
-        ("commit before a change", members.replace(node=4, term=3, index=1), changes),
-        ("one change at a time", members, changes),
-        ("end the joint configuration first", members, changes),
-        ("a joint configuration needs both majorities", members, changes),
-        ("a simple change concerns one voter", members, (*changes, "client_request")),
-        ("a read needs a majority", three.replace(reads=1), reads),
-        ("confirm no earlier term", three.replace(reads=1), reads),
-        ("read at an entry of the term", three.replace(reads=1), reads),
-        ("read at the commit index or later", three.replace(reads=1), reads),
-        ("wait for old leases", three.replace(leases=1), leases),
-        ("read only within the lease", three.replace(leases=1), leases),
-        ("a lease needs an entry of the term", three.replace(leases=1), leases),
-    )
-    calm = ("one_candidate_per_term", "elections_are_won")
-    own = (Experiment(rule, scope, calm, cover=True, actions=actions) for rule, scope, actions in rows)
-    return (*(replace(e, actions=(*writes, "restart")) for e in EXPERIMENTS["Raft"]), *own)
-
-
-EXPERIMENTS |= dict.fromkeys(("DeployedRaft", "AnyRaft"), _deployed())
-
-_WRITES = ("begin_write", "write_hard_state", "finish_write")
-_VOTES = ("timeout", "handle_request_vote", "handle_vote_reply", "become_leader", *_WRITES)
-_LEADS = (*_VOTES, "client_request", "write_log", "advance_commit")
-_COPIES = (*_LEADS, "append_entries", "handle_append_entries", "handle_append_reply")
-_CALM = ("one_candidate_per_term", "elections_are_won", "one_vote_for_a_candidate", "no_refusals")
-_IN_TURN = (*_CALM, "one_node_runs_ahead")
-_FEW = ("no_snapshots", "no_heartbeats_of_new_leaders", "one_request_per_term")
-_DIRECT = (*_IN_TURN, *_FEW, "one_follower_per_term")
-_CUT_OFF = (*_IN_TURN, "first_leader_is_cut_off")
-_DISKS = _TWO_TERMS.replace(round=1)
-
-
-def _figure_2_on_disks() -> tuple[Experiment, ...]:
-    """The experiments of DurableRaft for the rules of Figure 2. No node crashes."""
-    one_term, four_terms = _DISKS.replace(term=1), _DISKS.replace(term=4)
-    rows = (
-        ("vote once per term", one_term, ("one_node_runs_ahead",), _VOTES),
-        ("leader needs a majority of votes", one_term.replace(node=2), (), _VOTES),
-        ("ignore stale-term messages", _DISKS, (*_IN_TURN, *_FEW), _COPIES),
-        ("candidate's log must be up to date", _DISKS, _DIRECT, _COPIES),
-        ("commit needs a majority", _DISKS, _DIRECT, _COPIES),
-        ("AppendEntries consistency check", _DISKS, _CUT_OFF, _COPIES),
-        ("truncate on conflict", _DISKS, _CUT_OFF, _COPIES),
-        ("clamp the leader's commit index", _DISKS, _CUT_OFF, _COPIES),
-        (
-            "commit only entries of the current term",
-            four_terms,
-            (*_DIRECT, "only_earlier_entries_are_sent"),
-            (*_COPIES, "choose_next_index"),
-        ),
-    )
-    return tuple(Experiment(rule, size, bounds, actions=some) for rule, size, bounds, some in rows)
-
-
-def _disks() -> tuple[Experiment, ...]:
-    """The experiments of DurableRaft for the rules of a write. Each run has a crash."""
-    one_term = _DISKS.replace(term=1)
-    two_ahead = (*_CALM, *_FEW, "one_write_at_a_time")
-    with_snapshots = (*_CUT_OFF, "no_heartbeats_of_new_leaders")
-    rows = (
-        ("a vote waits for the write", one_term, (), _VOTES),
-        ("a request for votes waits for the write", _DISKS, two_ahead, _COPIES),
-        ("an acknowledgement waits for the write", _DISKS, _DIRECT, _COPIES),
-        ("a leader counts only its written copy", _DISKS, two_ahead, _COPIES),
-        ("the hard state is written first", _DISKS, with_snapshots, _COPIES),
-        ("a write leaves unchanged entries alone", _DISKS, _DIRECT, _COPIES),
-        ("a snapshot is of entries handed out", one_term.replace(node=1), (), _LEADS),
-        ("a write ends with the hard state on disk", one_term, (), _VOTES),
-        ("a write ends with the log on disk", _DISKS, _DIRECT, _COPIES),
-    )
-    found = [
-        Experiment(rule, scope, bounds, actions=(*some, "restart"))
-        for rule, scope, bounds, some in rows
-    ]
-    # A candidate that needs another node's vote has written its term before it asks. So this
-    # rule matters only where one node is a quorum.
-    alone = Experiment(
-        "a leader's term is on disk",
-        one_term.replace(node=2, value=2),
-        quorums={"node": weighted((1, 0))},
-        actions=(*_COPIES, "restart"),
-    )
-    return (*found, alone)
-
-
-def _reads_on_disks() -> tuple[Experiment, ...]:
-    """The experiments of DurableRaft for the rules of ReadIndex."""
-    reads = ("begin_read", "confirm_read", "answer_read")
-    probes = (*_COPIES, *reads, "send_probe", "answer_probe")
-    three = _DISKS.replace(index=2, reads=1)
-    one = three.replace(node=1)
-    deposed = (*_DIRECT, "first_leader_is_cut_off", "one_probe", "only_stale_reads")
-    rows = (
-        ("read at the commit index or later", one.replace(term=1), (), (*_LEADS, *reads)),
-        ("read at an entry of the term", one.replace(index=1), (), (*_LEADS, *reads, "restart")),
-        ("a read needs a majority", three, deposed, (*_COPIES, *reads)),
-        ("confirm no earlier term", three, deposed, probes),
-        ("a read needs echoes of a later round", three, deposed, probes),
-    )
-    return tuple(Experiment(rule, size, bounds, actions=some) for rule, size, bounds, some in rows)
-
-
-EXPERIMENTS["DurableRaft"] = (*_figure_2_on_disks(), *_disks(), *_reads_on_disks())
-
-
-def is_shipped(protocol: type[Protocol]) -> bool:
-    """Whether the table has a protocol's experiments. Such a one is right with all its rules."""
-    return protocol.__module__.startswith("spec.") and protocol.__name__ in EXPERIMENTS
+"""For each shipped spec: the searches that its rules' records name."""
 
 
 def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:

@@ -32,6 +32,8 @@ class Replacement:
     instead: Callable[..., Any]
     nodes: int = 3
     package: str = "raft"
+    rule: str = ""
+    """The rule of `spec/rules/` that the mistake breaks, if it was written for one."""
 
     @property
     def file(self) -> str:

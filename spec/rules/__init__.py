@@ -1,0 +1,54 @@
+"""The home of each safety rule: what it says, its place in the paper, why, and what breaks it.
+
+A rule's name joins everything that concerns it:
+
+| where | how the rule is named |
+|---|---|
+| here | a `Rule`, in the file that has the name of its spec |
+| the spec | `require(..., rule="NAME")` or `in_force("NAME")` |
+| the code | a comment `# Rule: NAME.` above the statement that keeps it |
+| the tests | a planted mistake with `rule="NAME"` |
+
+`tests/spec/test_rules.py` demands all four. `ionian prove SPEC --why "NAME"` shows them together.
+A user's spec needs no records: the comment above a guard explains its rule.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from spec.language import Protocol
+from spec.rules import deployed_raft, durable_raft, etcd_raft, multi_paxos, paxos, raft
+from spec.rules.record import Rule, Search
+
+__all__ = ["BY_SPEC", "Rule", "Search", "is_shipped", "rules_of"]
+
+BY_SPEC: Final[Mapping[str, tuple[Rule, ...]]] = {
+    "Consensus": paxos.RULES_OF_CONSENSUS,
+    "Voting": paxos.RULES_OF_VOTING,
+    "Paxos": paxos.RULES,
+    "MultiPaxos": multi_paxos.RULES,
+    "Raft": raft.RULES,
+    "DeployedRaft": deployed_raft.RULES,
+    "AnyRaft": deployed_raft.RULES,
+    "DurableRaft": durable_raft.RULES,
+    "EtcdRaft": etcd_raft.RULES,
+}
+"""By the name of a spec's class. `ionian break` removes the rules in this order."""
+
+
+def is_shipped(protocol: type) -> bool:
+    """Whether a class is one of the specs of `BY_SPEC`, and not a subclass or a user's copy."""
+    return protocol.__module__.startswith("spec.") and protocol.__name__ in BY_SPEC
+
+
+def rules_of(protocol: type[Protocol]) -> dict[str, Rule]:
+    """The records of a spec's named rules, by name. A subclass inherits them."""
+    named = {name for _, name in protocol.ir.rules}
+    found: dict[str, Rule] = {}
+    for ancestor in filter(is_shipped, protocol.__mro__):
+        for rule in BY_SPEC[ancestor.__name__]:
+            if rule.name in named:
+                found.setdefault(rule.name, rule)
+    return found
