@@ -46,7 +46,12 @@ class MemoryDisk(Generic[Storage, Write]):
         split: Splits a write into smaller ones. A crash may happen between any two of them.
     """
 
-    def __init__(self, storage: Storage, put: Callable[[Storage, Write], None], split: Callable[[Write], Iterable[Write]]) -> None:
+    def __init__(
+        self,
+        storage: Storage,
+        put: Callable[[Storage, Write], None],
+        split: Callable[[Write], Iterable[Write]],
+    ) -> None:
         self.storage = storage
         self._put, self._split = put, split
         self.unsynced: list[Write] = []
@@ -63,7 +68,10 @@ class MemoryDisk(Generic[Storage, Write]):
         self.unsynced = []
 
     def pieces(self) -> list[Write]:
-        """The queued writes, split into the smallest parts. After a crash, the first ones of these are on disk."""
+        """The queued writes, split into the smallest parts.
+
+        After a crash, the first ones of these are on disk.
+        """
         return [piece for write in self.unsynced for piece in self._split(write)]
 
     def crash(self, surviving: int) -> None:

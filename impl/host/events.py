@@ -103,7 +103,10 @@ class FinishWrite(Event):
 
 @dataclass(slots=True)
 class Crash(Event):
-    """The host has lost everything except its disk. This many of the unsynced parts of writes survive there."""
+    """The host has lost everything except its disk.
+
+    This many of the unsynced parts of writes survive there.
+    """
 
     surviving: int = 0
 

@@ -1,4 +1,9 @@
-"""A host: a node with its disk and its state machine, behind one interface for all protocols."""
+"""A host: a node with its disk and its state machine, behind one interface for all protocols.
+
+The papers write to the disk in one step. A host takes two, BeginWrite and FinishWrite, and any
+other event may come between them. So whoever drives the host decides how long a write takes, and
+may crash the host in the middle of it.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +14,15 @@ from typing import Any, Protocol
 from impl.host import events
 from impl.host.clock import EventClock
 from impl.host.disk import Disk
-from impl.host.events import BeginWrite, Deliver, Event, FailureObserver, FinishWrite, Observer, Tick
+from impl.host.events import (
+    BeginWrite,
+    Deliver,
+    Event,
+    FailureObserver,
+    FinishWrite,
+    Observer,
+    Tick,
+)
 
 
 class HostDown(RuntimeError):
@@ -30,7 +43,10 @@ class StateMachine(Protocol):
 
 
 class CommandLog:
-    """The simplest state machine: a list of all applied commands. Commands must not contain line breaks."""
+    """The simplest state machine: a list of all applied commands.
+
+    Commands must not contain line breaks.
+    """
 
     def __init__(self) -> None:
         self.commands: list[bytes] = []
@@ -105,6 +121,7 @@ class Host(ABC):
                 raise ValueError(f"the event is for n{event.host}, but this is n{self.id}")
             if self.clock is not None:
                 self.clock.start(event)
+            # The frequent events come first, and a test of the type is faster than `match`.
             if type(event) is BeginWrite:
                 sent = event.messages = self.begin_write()
             elif type(event) is FinishWrite:
@@ -145,7 +162,9 @@ class Host(ABC):
         self.completed: list[tuple[bytes, Any]] = []
         """Applied commands with the state machine's replies, until the caller collects them."""
         self.answered: list[bytes] = []
-        """The contexts of reads that the state machine may answer now, until the caller collects them."""
+        """The contexts of reads that the state machine may answer now, until the caller collects
+        them.
+        """
         self._reads: list[Any] = []
         """Reads that must still wait."""
 
@@ -170,7 +189,10 @@ class Host(ABC):
         self._up().propose(command)
 
     def read(self, context: bytes) -> None:
-        """A client's read arrives. Its context appears in `answered` when the state machine may answer it."""
+        """A client's read arrives.
+
+        Its context appears in `answered` when the state machine may answer it.
+        """
         self._up().read(context)
 
     @abstractmethod
@@ -183,10 +205,16 @@ class Host(ABC):
 
     @abstractmethod
     def finish_write(self) -> list[Any]:
-        """The writes are synced: apply committed commands, and confirm the Ready. Returns the messages that had to wait for this."""
+        """The writes are synced: apply committed commands, and confirm the Ready.
+
+        Returns the messages that had to wait for this.
+        """
 
     def crash(self, surviving: int = 0) -> None:
-        """Lose everything except the disk. The first `surviving` parts of the unsynced writes are finished."""
+        """Lose everything except the disk.
+
+        The first `surviving` parts of the unsynced writes are finished.
+        """
         self._up()
         self.node = self.writing = None
         self.disk.crash(surviving)
@@ -207,7 +235,10 @@ class Host(ABC):
         return self.node
 
     def _written(self) -> Any:
-        """The data of the present write, which is now on the disk. Raises ValueError if there is none."""
+        """The data of the present write, which is now on the disk.
+
+        Raises ValueError if there is none.
+        """
         written, self.writing = self.writing, None
         if written is None:
             self._up()
@@ -216,7 +247,9 @@ class Host(ABC):
             if self.disk.unsynced:
                 self.disk.sync()
         except Exception:
-            self.crash()  # nobody knows what is on the disk now, so the node must say no more
+            # Nobody knows what is on the disk now, so the node must promise no more. A second
+            # sync could succeed although the first has lost data.
+            self.crash()
             raise
         return written
 
@@ -246,7 +279,7 @@ class LogHost(Host):
         self.proposed_index = self._up().propose_batch(commands)
 
     def _end(self, ready: Any) -> list[Any]:
-        """The Ready is written: apply its committed commands, answer the reads that waited for them, and confirm it."""
+        """Apply a written Ready's commands, answer the reads that waited, and confirm it."""
         if ready.committed is not None:
             machine, completed = self.machine, self.completed
             for command in ready.committed.commands:
@@ -254,6 +287,7 @@ class LogHost(Host):
                     completed.append((command, machine.apply(command)))
             self.applied_index += len(ready.committed.commands)
         if self._reads or ready.read_states:
+            # A follower may learn a read's index before it has the entries up to that index.
             reads = self._reads + ready.read_states
             applied = self.applied_index
             self.answered += [read.context for read in reads if read.read_index <= applied]

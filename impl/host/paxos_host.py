@@ -9,7 +9,19 @@ from typing import TypeAlias
 from impl.host import events
 from impl.host.disk import Disk, MemoryDisk
 from impl.host.host import CommandLog, Host, StateMachine
-from impl.paxos import Accept, Accepted, Acceptor, AcceptorState, Config, Learner, Message, Phase, Prepare, Proposer, ProposerState
+from impl.paxos import (
+    Accept,
+    Accepted,
+    Acceptor,
+    AcceptorState,
+    Config,
+    Learner,
+    Message,
+    Phase,
+    Prepare,
+    Proposer,
+    ProposerState,
+)
 from impl.paxos.machine import Ready
 
 Write: TypeAlias = AcceptorState | ProposerState
@@ -35,7 +47,10 @@ class PaxosNode:
         """Duty 5: give the message to each state machine that accepts its kind."""
         if isinstance(message, Accepted):
             self.learner.step(message)
-        (self.acceptor if isinstance(message, Prepare | Accept) else self.proposer).step(message)
+        if isinstance(message, Prepare | Accept):
+            self.acceptor.step(message)
+        else:
+            self.proposer.step(message)
 
     def has_ready(self) -> bool:
         """Whether a state machine has any work."""
@@ -49,11 +64,12 @@ class PaxosNode:
 
 
 class PaxosHost(Host):
-    """The Paxos state machines of a node, its disk, and an object to which the chosen command is applied.
+    """The Paxos roles of a node, its disk, and an object that gets the chosen command.
 
-    Single-Decree Paxos chooses one command. To replicate an object, all clients propose a compare-and-set of its initial value. The chosen one
-    succeeds and all others fail, on every host. So a host that knows the chosen command applies it. Then it applies its own
-    clients' commands, which change nothing more.
+    Single-Decree Paxos chooses one command. To replicate an object, all clients propose a
+    compare-and-set of its initial value. The chosen one succeeds and all others fail, on every
+    host. So a host that knows the chosen command applies it. Then it applies its own clients'
+    commands, which change nothing more.
     """
 
     config: Config
@@ -78,7 +94,11 @@ class PaxosHost(Host):
     def _make_node(self) -> PaxosNode:
         """Duty 3: create the state machines from their persisted state."""
         storage = self.disk.storage
-        return PaxosNode(Acceptor(self.config, storage.acceptor), Proposer(self.config, self._random, storage.proposer), Learner(self.config))
+        return PaxosNode(
+            Acceptor(self.config, storage.acceptor),
+            Proposer(self.config, self._random, storage.proposer),
+            Learner(self.config),
+        )
 
     def _begin(self) -> None:
         super()._begin()
@@ -99,7 +119,11 @@ class PaxosHost(Host):
         self._answer()
 
     def propose(self, command: bytes) -> None:
-        """A client's command arrives. If the proposer is busy with another one, the client waits until it is known which command is chosen."""
+        """A client's command arrives.
+
+        If the proposer is busy with another one, the client waits until it is known which command
+        is chosen.
+        """
         node: PaxosNode = self._up()
         self._proposed.append(command)
         self._answer()
@@ -112,7 +136,7 @@ class PaxosHost(Host):
         self._answer()
 
     def begin_write(self) -> list[Message]:
-        """Duties 1 and 2, first half. No message may leave before the write."""
+        """Queue the changed states. No message may leave before they are written (duty 1)."""
         node: PaxosNode = self._up()
         self.writing = []
         for machine in (node.acceptor, node.proposer):
@@ -124,7 +148,7 @@ class PaxosHost(Host):
         return []
 
     def finish_write(self) -> list[Message]:
-        """Duties 1 and 2, second half."""
+        """End the write, and confirm each Ready (duty 2). Returns the messages that waited."""
         done: list[tuple[Acceptor | Proposer, list[Message]]] = self._written()
         for machine, _ in done:
             machine.advance()

@@ -58,7 +58,7 @@ DEFECTS = [
 IN_RAFT = [
     Mistake(
         "a second vote in a transfer",
-        Edit("raft.election", "and node.voted_for in (None, m.sender)", "and (m.transfer or node.voted_for in (None, m.sender))"),
+        Edit("raft.election", "free = node.voted_for in", "free = m.transfer or node.voted_for in"),
         "RequestVote, not leading",
         "vote once per term",
         mark="refinement",
@@ -71,7 +71,7 @@ IN_RAFT = [
     ),
     Mistake(
         "a leader commits an entry of an earlier term",
-        Edit("raft.replication", "node.log.term(index) == node.current_term", "node.log.last_term == node.current_term"),
+        Edit("raft.replication", "node.log.term(index) != node.current_term", "node.log.last_term != node.current_term"),
         "advance, leading",
         "commit only entries of the current term",
     ),
@@ -86,8 +86,8 @@ IN_RAFT = [
         "the reply to a heartbeat leaves before the write",
         Edit(
             "raft.replication",
-            "node.send_after_write(AppendReply(term, node.id, m.sender, True,",
-            "(node.send_after_write if entries.terms else node.send)(AppendReply(term, node.id, m.sender, True,",
+            "node.send_after_write(\n        AppendReply(term,",
+            "(node.send_after_write if entries.terms else node.send)(\n        AppendReply(term,",
         ),
         "AppendEntries, leading",
         "an acknowledgement waits for the write",
@@ -100,7 +100,7 @@ IN_RAFT = [
     ),
     Mistake(
         "no consistency check above index 10,000",
-        Edit("raft.replication", "if log.term(prev_log_index) != m.prev", "if prev_log_index <= 10_000 and log.term(prev_log_index) != m.prev"),
+        Edit("raft.replication", "follows_on = log.term(", "follows_on = prev_log_index > 10_000 or log.term("),
         "AppendEntries, leading",
         "AppendEntries consistency check",
         mark="long",
@@ -237,13 +237,13 @@ _BATCH = "        inflight.append(p.next_index - 1)\n"
 BEYOND_THE_MODELS = [
     Mistake(
         "a stranger's vote request is granted",
-        Edit("raft.core", "if message.sender not in self._peers and", "if message.sender not in self._peers and message.sender != 4 and"),
+        Edit("raft.core", "if sender not in self._peers and", "if sender not in self._peers and sender != 4 and"),
         "RequestVote, not leading",
         "Raft.voted_for may hold a value outside its shape",
     ),
     Mistake(
         "two records are the same object",
-        Edit("raft.core", "hard_state.current_term == self.current_term and", "hard_state is self._handed_hard_state and"),
+        Edit("raft.core", "= hard_state.current_term == self.current_term", "= hard_state is self._handed_hard_state"),
         "advance, not leading",
         "`is` between equal records",
     ),

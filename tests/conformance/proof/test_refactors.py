@@ -48,8 +48,8 @@ FOLLOWER = [
     Edit("raft.log", "self.last_index += len(entries.terms)", "self.last_index = entries.last_index"),
     Edit(
         "raft.replication",
-        "    if node.commit_index < m.leader_commit:\n        node.commit_to(m.leader_commit if m.leader_commit < match_index else match_index)\n",
-        "    node.commit_index = max(node.commit_index, min(m.leader_commit, match_index))\n",
+        "node.commit_to(min(m.leader_commit, match_index))",
+        "node.commit_index = max(node.commit_index, min(m.leader_commit, match_index))",
     ),
 ]
 LEADER = [
