@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import linecache
+import re
 import textwrap
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
@@ -13,7 +14,6 @@ from model_check.prove.needs import Link, Needs
 from model_check.prove.obligations import IMPLICATION
 from spec.language import Protocol, ir
 from spec.language.live.reading import reading_of
-from spec.language.source import comment_above
 
 PROVED = "what is proved"
 """The topic of the spec's own properties and mappings."""
@@ -42,15 +42,6 @@ class Entry:
     formula: str
     relations: dict[str, list[Related]]
     rules: tuple[str, ...]
-
-
-@dataclass(frozen=True)
-class Rule:
-    """A rule, the spec's comments at it, and what a step is known to break without it."""
-
-    written: str
-    comments: tuple[str, ...]
-    breaks: list[Related]
 
 
 def topics(needs: Needs) -> dict[str, list[Entry]]:
@@ -92,19 +83,15 @@ def _related(pairs: Iterable[tuple[str, str]]) -> list[Related]:
     return [Related(name, tuple(found)) for name, found in actions.items()]
 
 
-def rules(needs: Needs) -> list[Rule]:
-    """The rules without which a step is known to break a lemma."""
-    found = []
-    nodes = ir.walk_all(needs.protocol.ir.actions)
-    for rule, written in needs.protocol.ir.rules:
-        broken = [step.question.obligation for step in needs.without_rules() if step.question.rule == rule]
-        places = [n.place for n in nodes if isinstance(n, ir.InForce) and n.rule == rule]
-        places += [n.condition.place for n in nodes if isinstance(n, ir.Require) and n.rule == rule]
-        comments = dict.fromkeys(" ".join(comment_above(place.file, place.line)) for place in places)
-        if broken:
-            breaks = _related((obligation.lemma, obligation.action) for obligation in broken)
-            found.append(Rule(written, tuple(filter(None, comments)), breaks))
-    return found
+def broken_without(needs: Needs, rule: str) -> list[Related]:
+    """The lemmas that a recorded step breaks without a rule, which is given by its id."""
+    questions = [step.question for step in needs.without_rules() if step.question.rule == rule]
+    return _related((q.obligation.lemma, q.obligation.action) for q in questions)
+
+
+def anchor(heading: str) -> str:
+    """The anchor that GitHub gives a heading."""
+    return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
 
 
 def formula(protocol: type[Protocol], name: str) -> str:

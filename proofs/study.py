@@ -1,6 +1,6 @@
-"""Writes a page of lemmas for each shipped proof, and `raft.svg`: run `python -m proofs.study`.
+"""Writes the pages of lemmas and of rules, and `raft.svg`: run `python -m proofs.study`.
 
-A page takes each lemma's sentence, reason and formula from the code, the lemmas that it uses from
+A page of lemmas takes each lemma's sentence, reason and formula from the code, the lemmas that it uses from
 the ledger, and which of them it needs from the file of steps. The picture shows Raft's lemmas as a
 graph; its boxes lead to the sections of the page.
 """
@@ -8,7 +8,7 @@ graph; its boxes lead to the sections of the page.
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 from model_check.prove.graph import proof_graph, to_svg
@@ -17,7 +17,8 @@ from model_check.prove.needs import Needs
 from model_check.prove.obligations import Obligation
 from model_check.prove.prover import Support
 from proofs import OF_THE_PAPERS, SHIPPED, shipped_proof
-from proofs.catalogue import Entry, Related, Rule, rules, topics
+from proofs.catalogue import Entry, Related, anchor, topics
+from proofs.rules import pages
 from spec.language import IonianError, Protocol
 
 HERE = Path(__file__).parent
@@ -38,52 +39,37 @@ def page_of(name: str) -> Path:
     return HERE / f"{name}.md"
 
 
-def anchor(heading: str) -> str:
-    """The anchor that GitHub gives a heading."""
-    return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
-
-
 def page(name: str) -> str:
     """The text of a shipped proof's page."""
     needs = Needs(shipped_proof(name))
-    by_topic, known_rules = topics(needs), rules(needs)
-    headings = [*by_topic, *(["the rules"] if known_rules else [])]
+    by_topic = topics(needs)
     parts = [
         f"# The lemmas of {needs.protocol.ir.name.removesuffix('Proof')}",
         "Written by `python -m proofs.study`. [How to read this page](README.md#how-to-read-a-lemma). "
         f"For a step that goes wrong without a lemma: `ionian prove {name} --why LEMMA`.",
-        " · ".join(f"[{heading}](#{anchor(heading)})" for heading in headings),
+        " · ".join(f"[{heading}](#{anchor(heading)})" for heading in by_topic),
     ]
     for topic, entries in by_topic.items():
         parts.append(f"## {topic[0].upper()}{topic[1:]}")
         for entry in entries:
-            parts += _section(entry, needs.stated)
-    if known_rules:
-        parts.append("## The rules")
-    for rule in known_rules:
-        parts += _rule(rule)
+            parts += _section(entry, needs)
     return "\n\n".join(filter(None, parts)) + "\n"
 
 
-def _section(entry: Entry, lemmas: Collection[str]) -> Iterator[str]:
+def _section(entry: Entry, needs: Needs) -> Iterator[str]:
     """The paragraphs of a lemma. Its formula is folded away."""
 
     def linked(name: re.Match[str]) -> str:
-        return f"[{name[0]}](#{name[1]})" if name[1] in lemmas else name[0]
+        return f"[{name[0]}](#{name[1]})" if name[1] in needs.stated else name[0]
 
     lines = [f"- {word} {_listed(related)}." for word, related in entry.relations.items()]
-    lines += [f'- Rests on the rule ["{rule}"](#rule-{anchor(rule)}).' for rule in entry.rules]
+    for rule in entry.rules:
+        lines.append(f'- Rests on the rule ["{rule}"]({pages.link_to(needs.protocol, rule)}).')
     yield f"### `{entry.name}`"
     yield f"**{entry.says}**" if entry.says else ""
     yield re.sub(r"`(\w+)`", linked, entry.reason)
     yield "\n".join(lines)
     yield f"<details><summary>Formula</summary>\n\n```python\n{entry.formula}\n```\n\n</details>"
-
-
-def _rule(rule: Rule) -> Iterator[str]:
-    yield f"### Rule: {rule.written}"
-    yield " ".join(rule.comments)
-    yield f"Without it, a step breaks {_listed(rule.breaks)}."
 
 
 def _listed(related: list[Related]) -> str:
@@ -106,6 +92,8 @@ def main() -> None:
     """Write the pages and the picture."""
     for name in SHIPPED:
         page_of(name).write_text(page(name), encoding="utf-8")
+    for name in pages.PAGES:
+        (HERE / pages.file_of(name)).write_text(pages.page(name), encoding="utf-8")
     PICTURE.write_text(picture(), encoding="utf-8")
 
 

@@ -14,6 +14,7 @@ import click
 
 from ionian.cli.common import byte_size, stats_option
 from ionian.cli.files import json_option, output_option, write_json
+from ionian.cli.rules import explain_rule, rule_called
 from ionian.cli.suggesting import suggest_lemmas
 from ionian.former.options import resume_option, smt_option
 from ionian.report.check import console
@@ -153,6 +154,9 @@ def _counting(show: Callable[[str], None], more_may_follow: bool) -> Callable[[D
 
 def _explain(spec: str, lemma: str, limits: Limits, json_file: Path | None) -> int:
     """`--why`. The status is that of an open proof if an obligation that it tried is open."""
+    proof = find_proof(spec)
+    if (rule := rule_called(proof, lemma)) is not None:
+        return explain_rule(proof, rule, json_file)
     with live_line(console(stderr=True), "looking at the proof"):
         found = explain_lemma(functools.partial(find_proof, spec), lemma, limits)
     write_json(json_file, found.to_json())

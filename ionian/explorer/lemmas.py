@@ -14,7 +14,7 @@ from model_check.behaviour.wording import first_line
 from model_check.prove.needs import Needs
 from model_check.prove.wrong_steps import truth
 from proofs import SHIPPED, shipped_proof
-from proofs.catalogue import Related, entry, rules, topics
+from proofs.catalogue import Related, entry, topics
 from spec.language import IonianError, Protocol, Scope, SpecError, State, Step
 
 _KEPT_CLUSTERS, _KEPT_STEPS = 32, 4000
@@ -65,7 +65,6 @@ class Lemmas:
         """The contents of the template with all lemmas."""
         return {
             "topics": topics(self.needs),
-            "known_rules": rules(self.needs),
             "reference": self.shipped or spec_reference(self.proof),
             "has_ledger": bool(self.needs.outcomes),
         }

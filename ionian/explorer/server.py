@@ -30,8 +30,10 @@ from ionian.explorer.history import history_view
 from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.play import Game, Task
 from ionian.explorer.recorded import RecordedBehaviours
+from ionian.explorer.rules import RuleCards
 from ionian.explorer.search import Search
 from ionian.explorer.view import proof_view, recorded_view, view
+from proofs.rules.card import ASSUMED, place_of
 from spec.language import IonianError, Protocol
 
 _MOST_FILES = 8
@@ -46,6 +48,7 @@ def application(site: Site, host: str = "127.0.0.1") -> Starlette:
     places = (site.home, f"{site.home}/play/{{level:int}}")
     routes = [Route(f"{place}{page}", answer, methods=["GET", "POST"] if page == "/search" else ["GET"]) for place in places for page, answer in pages.items()]
     routes += [Route(f"{site.home}/lemmas", site.all_lemmas)]
+    routes += [Route(f"{site.home}/rules", site.all_rules)]
     routes += [Route("/file/{digest}", site.opened_file), Route("/file/{digest}/run.{kind}", site.save)]
     routes += [Route(f"{site.home}/play{end}", lambda _: RedirectResponse(f"{site.home}/play/1", 303)) for end in ("", "/")]
     routes += [Route("/", lambda _: site.lead(site.home, Address.of(site.protocol)))]
@@ -85,6 +88,7 @@ class Site:
         """The latest files with their names, by the digest of their contents."""
         self.behaviours, self.game = Behaviours(protocol), Game(protocol)
         self.lemmas = Lemmas(protocol)
+        self.rule_cards = RuleCards(self.lemmas, self.behaviours)
         self.running: Search | None = None
         own, report = (importlib.resources.files(package) for package in ("ionian.explorer", "ionian.report"))
         self.assets = {
@@ -95,7 +99,9 @@ class Site:
         loader = PackageLoader("ionian.explorer", "pages")
         self.templates = Environment(loader=loader, autoescape=True, undefined=StrictUndefined, trim_blocks=True, lstrip_blocks=True)
         self.templates.globals["has_lemmas"] = self.lemmas.exist
+        self.templates.globals["has_rules"] = bool(protocol.ir.rules)
         self.templates.filters["prose"] = _prose
+        self.templates.filters["place"] = place_of
         # Browsers keep style and script until this changes, so that a step is one request.
         self.templates.globals["version"] = _digest(b"".join(file.read_bytes() for file, _ in self.assets.values()))
 
@@ -136,6 +142,13 @@ class Site:
         if not self.lemmas.exist:
             raise IonianError(f"{self.protocol.ir.name} has no lemmas; docs/prove-a-spec.md shows how to write them")
         return self.page("lemmas.html", **self.lemmas.page)
+
+    async def all_rules(self, request: Request) -> Response:
+        """A card for each rule of the protocol."""
+        if not self.protocol.ir.rules:
+            fix = 'name a guard: require(condition, rule="...")'
+            raise IonianError(f"{self.protocol.ir.name} has no named rules; {fix}")
+        return self.page("rules.html", cards=self.rule_cards.shown, assumed=ASSUMED)
 
     async def graph(self, request: Request) -> Response:
         """The states that follow a state."""

@@ -68,8 +68,29 @@ def first_line(node: ast.FunctionDef | ast.ClassDef) -> int:
     return node.decorator_list[0].lineno if node.decorator_list else node.lineno
 
 
+def statement_at(file: str, line: int) -> ast.stmt | None:
+    """The innermost statement that includes a line of a file."""
+    around = [
+        node
+        for node in ast.walk(module_tree(file))
+        if isinstance(node, ast.stmt) and node.lineno <= line <= (node.end_lineno or node.lineno)
+    ]
+    return max(around, key=lambda node: node.lineno, default=None)
+
+
 def comment_above(file: str, line: int) -> list[str]:
-    """The comment directly above a line of a file: its lines, without their `#`."""
+    """The comment directly above a line, or else above the statement that the line belongs to.
+
+    So a guard keeps its comment when a formatter spreads it over several lines. The comment's
+    lines come without their `#`.
+    """
+    if found := _comment_directly_above(file, line):
+        return found
+    statement = statement_at(file, line)
+    return _comment_directly_above(file, statement.lineno) if statement else []
+
+
+def _comment_directly_above(file: str, line: int) -> list[str]:
     found: list[str] = []
     while line > 1 and (text := linecache.getline(file, line - 1).strip()).startswith("#"):
         found.append(text.lstrip("#").strip())

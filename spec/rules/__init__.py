@@ -44,11 +44,11 @@ def is_shipped(protocol: type) -> bool:
 
 
 def rules_of(protocol: type[Protocol]) -> dict[str, Rule]:
-    """The records of a spec's named rules, by name. A subclass inherits them."""
+    """The records of a spec's rules and assumptions, by name. A subclass inherits them."""
     named = {name for _, name in protocol.ir.rules}
     found: dict[str, Rule] = {}
     for ancestor in filter(is_shipped, protocol.__mro__):
         for rule in BY_SPEC[ancestor.__name__]:
-            if rule.name in named:
+            if rule.name in named or rule.is_assumption:
                 found.setdefault(rule.name, rule)
     return found

@@ -75,7 +75,10 @@ COMMIT_BEFORE_A_CHANGE = Rule(
 
 ONE_CHANGE = Rule(
     "one change at a time",
-    says="A leader appends a change of members only after it has applied the one before.",
+    says=(
+        "A leader appends a change of members only after the one before is committed. In etcd, "
+        "the leader must also have applied it."
+    ),
     paper="dissertation, section 4.1",
     why=(
         "The quorums of neighbouring configurations meet. Two changes apart they need not, so "

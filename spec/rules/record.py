@@ -49,6 +49,8 @@ class Rule:
     """
     common_mistake: str = ""
     """How a Raft that people can install was found to break the rule."""
+    is_assumption: bool = False
+    """Whether the spec assumes the rule of its quorum system, and has no guard for it."""
     not_in_code: str = ""
     """Why no line of `impl/` keeps the rule. Empty if a line does; a comment then marks it."""
 

@@ -56,22 +56,28 @@ def _checks_only_the_first_vote(commit, log, ballot, limit):
 
 PAXOS = (
     Replacement(
-        "an acceptor answers a ballot below its promise", "acceptor.Acceptor._handle", lambda _, a, m: a._phase_2b(m) if hasattr(m, "value") else a._phase_1b(m)
+        "an acceptor answers a ballot below its promise",
+        "acceptor.Acceptor._handle",
+        lambda _, a, m: a._phase_2b(m) if hasattr(m, "value") else a._phase_1b(m),
+        rule="keep the promise",
     ),
     Replacement(
         "a promise does not report the vote",
         "acceptor.Acceptor._phase_1b",
         setting("_outbox", lambda a, _: [replace(m, highest_vote=None) if type(m) is paxos.Promise else m for m in a._outbox]),
+        rule="report the highest vote",
     ),
     Replacement("a promise is not saved", "acceptor.Acceptor._phase_1b", keeping("state")),
     Replacement("a promise erases the vote", "acceptor.Acceptor._phase_1b", setting("state", lambda a, _: replace(a.state, max_vote=None))),
     Replacement("a vote is not saved", "acceptor.Acceptor._phase_2b", setting("state", lambda a, _: replace(a.state, max_vote=None))),
     Replacement("a vote does not raise the promised ballot", "acceptor.Acceptor._phase_2b", _votes_without_promising),
     Replacement("an acceptor promises a ballot in which it has voted", "acceptor.Acceptor._phase_1b", _always_promises),
-    Replacement("one promise counts as a quorum", "proposer.Proposer._handle", _one_is_a_quorum(paxos.Promise)),
-    Replacement("a proposer adopts the lowest vote", "proposer.Proposer._adopt", lambda _, p, votes: min(votes).value),
+    Replacement("one promise counts as a quorum", "proposer.Proposer._handle", _one_is_a_quorum(paxos.Promise), rule="promises from a quorum"),
+    Replacement(
+        "a proposer adopts the lowest vote", "proposer.Proposer._adopt", lambda _, p, votes: min(votes).value, rule="adopt the value of the highest vote"
+    ),
     Replacement("a proposer ignores reported votes", "proposer.Proposer._adopt", lambda _, p, votes: p._value),
-    Replacement("a proposer's round is not saved", "proposer.Proposer._phase_1a", keeping("state")),
+    Replacement("a proposer's round is not saved", "proposer.Proposer._phase_1a", keeping("state"), rule="one value per ballot"),
     Replacement("a new ballot may be below the proposer's last one", "ballot.next_ballot", lambda f, proposer, own, seen: f(proposer, seen)),
     Replacement("promises of an earlier ballot count", "proposer.Proposer._phase_1a", keeping("_promises", "_accepted")),
     Replacement("a learner takes a value with one vote as chosen", "learner.Learner._handle", setting("chosen", lambda _, m: Proposal(m.ballot, m.value))),
@@ -82,7 +88,12 @@ PAXOS = (
         "acceptor.Acceptor._handle",
         lambda f, a, m: a._outbox.append(paxos.Nack(m.ballot, a.config.id, m.sender, m.ballot)) if m.ballot == a.state.max_bal else f(a, m),
     ),
-    Replacement("half of the acceptors count as a quorum", "quorums.majority", lambda _, members: lambda present: 2 * len(present) >= len(members)),
+    Replacement(
+        "half of the acceptors count as a quorum",
+        "quorums.majority",
+        lambda _, members: lambda present: 2 * len(present) >= len(members),
+        rule="quorums intersect",
+    ),
     Replacement("the next ballot repeats the last one", "ballot.next_ballot", lambda f, proposer, *seen: Ballot(f(proposer, *seen).round - 1 or 1, proposer)),
     Replacement("an acceptor does not repeat a promise that was lost", "acceptor.Acceptor._phase_1b", lambda f, a, m: m.ballot == a.state.max_bal or f(a, m)),
     Replacement("votes of an earlier ballot count", "proposer.Proposer._phase_1a", keeping("_accepted")),

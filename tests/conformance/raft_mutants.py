@@ -164,12 +164,14 @@ MUTANTS = (
         "a candidate counts a vote of an earlier term",
         "election.handle_vote_reply",
         lambda f, node, m: f(node, m if m.pre_vote else replace(m, term=node.current_term)),
+        rule="ignore stale-term messages",
     ),
-    Replacement("a node votes twice in one term", "election.handle_request_vote", seeing("voted_for", lambda *_: None)),
+    Replacement("a node votes twice in one term", "election.handle_request_vote", seeing("voted_for", lambda *_: None), rule="vote once per term"),
     Replacement(
         "a node votes for a candidate whose log is behind",
         "election.handle_request_vote",
         lambda f, node, m: f(node, m if m.pre_vote else replace(m, last_log_term=LIMIT)),
+        rule="candidate's log must be up to date",
     ),
     Replacement(
         "a node votes in an election of an earlier term",
@@ -177,18 +179,29 @@ MUTANTS = (
         lambda f, node, m: f(node, m if m.pre_vote else replace(m, term=node.current_term)),
     ),
     Replacement(
-        "VoteReply leaves before the vote is on disk", "state.State.send_after_write", _sent_at_once(lambda m: type(m) is VoteReply and not m.pre_vote)
+        "VoteReply leaves before the vote is on disk",
+        "state.State.send_after_write",
+        _sent_at_once(lambda m: type(m) is VoteReply and not m.pre_vote),
+        rule="a vote waits for the write",
     ),
     Replacement(
-        "RequestVote leaves before the candidate's own vote is on disk", "state.State.send_after_write", _sent_at_once(lambda m: type(m) is RequestVote)
+        "RequestVote leaves before the candidate's own vote is on disk",
+        "state.State.send_after_write",
+        _sent_at_once(lambda m: type(m) is RequestVote),
+        rule="a request for votes waits for the write",
     ),
-    Replacement("a candidate leads with one vote too few", "election.count_vote", seeing("quorum", lambda node, voter, granted: node.quorum - granted)),
+    Replacement(
+        "a candidate leads with one vote too few",
+        "election.count_vote",
+        seeing("quorum", lambda node, voter, granted: node.quorum - granted),
+        rule="leader needs a majority of votes",
+    ),
     Replacement(
         "a vote is not saved if the term stays the same",
         "core.Raft.ready",
         seeing("_handed_hard_state", lambda node: replace(node._handed_hard_state, voted_for=node.voted_for)),
     ),
-    Replacement("a restart forgets the vote", "state.State.__init__", _starts_without_its_vote),
+    Replacement("a restart forgets the vote", "state.State.__init__", _starts_without_its_vote, rule="votes and terms survive a restart"),
     Replacement(
         "a pre-vote request raises the receiver's term",
         "core.Raft._meet_later_term",
@@ -199,7 +212,7 @@ MUTANTS = (
         "an election after a transfer does not raise the term", "election.campaign", seeing("current_term", lambda node, transfer: node.current_term - transfer)
     ),
     # --- Terms
-    Replacement("AppendEntries of an earlier term is accepted", "replication.handle_append_entries", _in_this_term),
+    Replacement("AppendEntries of an earlier term is accepted", "replication.handle_append_entries", _in_this_term, rule="ignore stale-term messages"),
     Replacement("AppendReply of an earlier term is accepted", "replication.handle_append_reply", _in_this_term),
     Replacement("a new term keeps the old vote", "state.State.begin_term", keeping("voted_for")),
     # --- The log
@@ -207,16 +220,20 @@ MUTANTS = (
         "a follower does not check prev_log_term",
         "replication.handle_append_entries",
         lambda f, node, m: f(node, replace(m, prev_log_term=node.log.term(m.prev_log_index) or m.prev_log_term)),
+        rule="AppendEntries consistency check",
     ),
     Replacement(
         "the search for a conflict stops one entry early",
         "log.Log.conflict",
         lambda f, log, entries: None if f(log, entries) == min(log.last_index, entries.last_index) else f(log, entries),
     ),
-    Replacement("a conflict does not truncate the log", "log.Log._truncate", lambda *_: None),
+    Replacement("a conflict does not truncate the log", "log.Log._truncate", lambda *_: None, rule="truncate on conflict"),
     Replacement("an old AppendEntries truncates the log", "log.Log.store", _always_truncates),
     Replacement(
-        "AppendReply leaves before the entries are on disk", "state.State.send_after_write", _sent_at_once(lambda m: type(m) is AppendReply and m.success)
+        "AppendReply leaves before the entries are on disk",
+        "state.State.send_after_write",
+        _sent_at_once(lambda m: type(m) is AppendReply and m.success),
+        rule="an acknowledgement waits for the write",
     ),
     Replacement(
         "AppendReply acknowledges one entry too many",
@@ -228,15 +245,27 @@ MUTANTS = (
         "a leader commits an entry of an earlier term by counting its copies",
         "replication.advance_commit",
         _commits(lambda node, held: held[-node.quorum], any_term=True),
+        rule="commit only entries of the current term",
     ),
-    Replacement("a leader commits with one copy too few", "replication.advance_commit", _commits(lambda node, held: held[1 - node.quorum])),
+    Replacement(
+        "a leader commits with one copy too few",
+        "replication.advance_commit",
+        _commits(lambda node, held: held[1 - node.quorum]),
+        rule="commit needs a majority",
+    ),
     Replacement(
         "a leader counts its own copy before it is on disk",
         "replication.advance_commit",
         _commits(lambda node, held: held[-node.quorum], own="last_index"),
         nodes=1,
+        rule="a leader counts only its written copy",
     ),
-    Replacement("a follower commits entries that AppendEntries did not cover", "replication.handle_append_entries", _commits_its_whole_log),
+    Replacement(
+        "a follower commits entries that AppendEntries did not cover",
+        "replication.handle_append_entries",
+        _commits_its_whole_log,
+        rule="clamp the leader's commit index",
+    ),
     Replacement("a finished write counts for entries that replaced it", "core.Raft.advance", _overlooks_replaced_entries),
     Replacement("entries are applied before they are committed", "core.Raft.ready", _applies_its_whole_log),
     # --- Snapshots
@@ -247,9 +276,16 @@ MUTANTS = (
         "an old snapshot replaces a newer state", "replication.handle_install_snapshot", _restores_if(lambda node, index: index < node.log.first_index() - 1)
     ),
     # --- Reads
-    Replacement("a leader answers a read without confirming its leadership", "reads._begin", _answers_if(lambda node: True)),
-    Replacement("a new leader answers reads before its first entry is committed", "election.become_leader", setting("term_start", lambda _: 0)),
-    Replacement("a read joins a heartbeat round that was already sent", "replication.replicate", keeping("read_round_open")),
+    Replacement("a leader answers a read without confirming its leadership", "reads._begin", _answers_if(lambda node: True), rule="a read needs a majority"),
+    Replacement(
+        "a new leader answers reads before its first entry is committed",
+        "election.become_leader",
+        setting("term_start", lambda _: 0),
+        rule="read at an entry of the term",
+    ),
+    Replacement(
+        "a read joins a heartbeat round that was already sent", "replication.replicate", keeping("read_round_open"), rule="a read needs echoes of a later round"
+    ),
     Replacement("one follower is enough to confirm a read", "reads.confirm_reads", seeing("quorum", lambda _: 2), nodes=5),
     # --- Written without a look at the checker
     Replacement(
@@ -291,6 +327,7 @@ BEYOND_TRACES = (
         "the refusal of a request from before a restart confirms a read",
         "replication._refuse_earlier_term",
         lambda _, node, m: node.send_after_write(AppendReply(node.current_term, node.id, m.sender, False, 0, min(m.read_round, 1), 0, 0, 0)),
+        rule="confirm no earlier term",
     ),
     Replacement("a snapshot that was not available is never sent", "replication._send_snapshot", _waits_for_a_report),
     Replacement("a snapshot that arrives during the write of another is lost", "core.Raft.advance", _forgets_any_snapshot),

@@ -32,9 +32,7 @@ REPLACED_WRITES = (
     Replacement(
         "applied entries of a replaced write stay unstable",
         "core.Raft.advance",
-        _trusts_the_whole_write_if(
-            lambda node: not _has_newer_snapshot(node) and node.handed_index >= node.log.offset
-        ),
+        _trusts_the_whole_write_if(lambda node: not _has_newer_snapshot(node) and node.handed_index >= node.log.offset),
     ),
     Replacement(
         "entries behind a newer snapshot count as written",
@@ -45,6 +43,7 @@ REPLACED_WRITES = (
         "acknowledged entries of a replaced write are written again",
         "core.Raft.advance",
         _keeps_only_applied_entries,
+        rule="a write leaves unchanged entries alone",
     ),
 )
 

@@ -151,6 +151,7 @@ MEMBERS_AND_LEASES = (
         "a second learner is promoted before the first promotion is committed",
         "membership.proceed",
         _promotes_the_next_at_once,
+        rule="one change at a time",
     ),
     Replacement(
         "the only voter commits alone, although an entry adds voters",
@@ -167,12 +168,14 @@ MEMBERS_AND_LEASES = (
         "a lease read asks only whether the node leads",
         "lease.Lease.covers_read",
         lambda f, lease: f(lease) or True,
+        rule="read only within the lease",
     ),
     # --- Siblings
     Replacement(
         "old voters do not count for a commit",
         "quorum.Voters.reached_by_quorum",
         _ignoring_old_voters,
+        rule="a joint configuration needs both majorities",
     ),
     Replacement(
         "old voters do not count in an election",
@@ -205,6 +208,7 @@ MEMBERS_AND_LEASES = (
         "a new leader ignores drift",
         "lease.Lease.__init__",
         setting("wait", lambda lease, *_: lease.duration),
+        rule="wait for old leases",
     ),
     Replacement(
         "a lease begins at the commit",

@@ -15,8 +15,8 @@ from ionian.cli.main import run
 from model_check.prove.graph import proof_graph
 from model_check.prove.needs import Needs
 from proofs import SHIPPED, shipped_proof
-from proofs.catalogue import formula
-from proofs.study import PICTURE, PROOFS, README, anchor, page, page_of, picture, supports
+from proofs.catalogue import anchor, formula
+from proofs.study import PICTURE, PROOFS, README, page, page_of, picture, supports
 from spec.language import Scope, ir
 from spec.raft import Raft
 from tests.figure_8 import follow
@@ -126,7 +126,7 @@ def steps_of(heading):
     name, _ = ARGUMENTS[heading]
     section = TEXT.split(f"\n## {heading}\n")[1].split("\n## ")[0]
     for step in re.split(r"^\d\. ", section, flags=re.MULTILINE)[1:]:
-        yield re.findall(rf"\[`(\w+)`\]\({name}\.md#\1\)", step), re.findall(rf'\["([^"]+)"\]\({name}\.md#rule-', step)
+        yield re.findall(rf"\[`(\w+)`\]\({name}\.md#\1\)", step), re.findall(rf'\["([^"]+)"\]\({name}-rules\.md#', step)
 
 
 @pytest.mark.parametrize("heading", ARGUMENTS)
@@ -147,13 +147,13 @@ def test_each_step_links_lemmas_of_its_property_and_a_rule_without_which_one_bre
 def test_the_argument_names_every_rule() -> None:
     for name in ("raft", "paxos"):
         for _, rule in PROOFS[name].ir.rules:
-            assert f'["{rule}"]({name}.md#rule-{anchor(rule)})' in TEXT
+            assert f'["{rule}"]({name}-rules.md#{anchor(rule)})' in TEXT
 
 
 def test_a_link_leads_to_what_its_text_names() -> None:
     """tests/docs/test_index.py checks that the targets exist."""
-    for text, target in re.findall(r'\[([`"][^\]]+)\]\(\w+\.md#([^)]+)\)', TEXT):
-        assert target == ("rule-" if text.startswith('"') else "") + anchor(text)
+    for text, target in re.findall(r'\[([`"][^\]]+)\]\([\w-]+\.md#([^)]+)\)', TEXT):
+        assert target == anchor(text)
 
 
 def test_the_shown_answer_of_why(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:

@@ -7,7 +7,7 @@ import pytest
 from model_check.behaviour.specs import find_protocol
 from proofs import shipped_proof
 from spec.raft import Raft
-from spec.rules import BY_SPEC, is_shipped, paxos, raft, rules_of
+from spec.rules import BY_SPEC, is_shipped, raft, rules_of
 
 ALL = [rule for rules in BY_SPEC.values() for rule in rules]
 
@@ -21,8 +21,8 @@ def test_the_records_are_those_of_the_rules_that_the_spec_names(name):
     spec = spec_named(name)
     assert (spec.__name__, is_shipped(spec)) == (name, True)
     named = {rule for _, rule in spec.ir.rules}
-    assert rules_of(spec).keys() == named
-    assert {rule.name for rule in BY_SPEC[name]} <= {*named, paxos.QUORUMS_INTERSECT.name}
+    assert {rule.name for rule in rules_of(spec).values() if not rule.is_assumption} == named
+    assert {rule.name for rule in BY_SPEC[name]} <= rules_of(spec).keys()
     assert len({rule.name for rule in BY_SPEC[name]}) == len(BY_SPEC[name])
 
 

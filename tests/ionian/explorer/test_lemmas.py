@@ -112,6 +112,9 @@ def test_the_lemmas_of_a_users_spec(explore, page):
     assert re.search(r"after step 2 .*: one_grant. One node is in granted <b>at most</b>.", page.locator(".first-false").inner_text())
     follow(page.locator(".first-false").get_by_role("link", name="one_grant"))
     assert page.locator(":target b").inner_text() == "One node is in granted <b>at most</b>."
+    follow(page.get_by_role("link", name="Rules"))
+    assert page.locator("main h3").all_inner_texts() == ["Spec", "Run"]
+    assert 'rule="grant once"' in page.locator("main pre").inner_text()
 
 
 @pytest.mark.slow
@@ -121,11 +124,24 @@ def test_broken_leader_completeness_leads_to_the_lemmas_and_the_rule(raft, page)
     follow(page.locator(".first-false").get_by_role("link", name="after step"))
     assert page.get_by_role("status").inner_text().endswith("n1 COMMITS entry 1: v1 (term 1)")
     follow(page.locator(".its-lemmas").get_by_role("link", name="leaders_have_what_is_committed"))
-    for name in ("winner_has_committed", "commit_points_are_justified", "commit only entries of the current term"):
+    for name in ("winner_has_committed", "commit_points_are_justified"):
         page.locator(":target").get_by_role("link", name=name).first.click()
         page.locator(":target h3", has_text=name).wait_for()
-    assert page.evaluate("[...document.querySelectorAll('main a')].every(a => document.getElementById(a.hash.slice(1)))")
+    own = "[...document.querySelectorAll('main a')].filter(a => a.pathname === location.pathname)"
+    assert page.evaluate(f"{own}.every(a => document.getElementById(a.hash.slice(1)))")
     look(page)
+    rule = "commit only entries of the current term"
+    follow(page.locator(":target").get_by_role("link", name=rule))
+    card = page.locator(":target")
+    assert card.locator("h2").inner_text() == rule
+    assert card.locator("h3").all_inner_texts() == ["Paper", "Spec", "Code", "Proof", "Run"]
+    spec, code = (card.locator("pre").nth(number) for number in (0, 1))
+    assert "self.log[n][i].term == self.current_term[n]" in spec.inner_text()
+    assert "node.log.term(index) != node.current_term" in code.inner_text()
+    assert spec.bounding_box()["y"] == code.bounding_box()["y"], "they stand side by side"
+    look(page)
+    follow(page.locator(":target").get_by_role("link", name="Step through this run"))
+    assert page.locator(".violated h2").all_inner_texts() == ["Broken: leader completeness"]
 
 
 def test_an_unbroken_run_does_not_wait_for_the_proof():

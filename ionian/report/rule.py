@@ -1,0 +1,59 @@
+"""The report of `ionian prove --why RULE`: the rule in the paper, spec, code and proof."""
+
+from __future__ import annotations
+
+import textwrap
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.report.check import print_next, put
+from ionian.report.lanes import print_lanes
+from model_check.behaviour.lanes import diagram
+from model_check.behaviour.wording import counted
+from proofs.rules.card import ASSUMED, Card, place_of
+from proofs.rules.excerpts import Excerpt
+
+
+def print_card(out: Console, card: Card) -> None:
+    """Print the run first and the rule last, so that the rule stays on the screen."""
+    run, record = card.run, card.record
+    if run is not None and run.origin.protocol is not None:
+        steps = counted(len(run.steps), "step")
+        put(out, f"Run: without the rule, {steps} violate {run.violates}.", 0, style="bold")
+        print_lanes(out, diagram(run.origin.protocol, run))
+        out.print()
+    for excerpt in card.spec:
+        _print_excerpt(out, "Spec", excerpt)
+    if record is not None and record.is_assumption:
+        put(out, f"Spec: {ASSUMED}", 0)
+    for excerpt in card.code:
+        _print_excerpt(out, "Code", excerpt)
+    if record is not None and record.not_in_code:
+        put(out, f"Code: no line is needed. {record.not_in_code}", 0)
+    if card.breaks:
+        put(out, "Proof: without the rule, a step breaks", 0, style="bold")
+    for lemma in card.breaks:
+        put(out, f"{lemma.name} (in {', '.join(lemma.actions)})", 2)
+    out.print()
+    put(out, f"Rule: {card.name}", 0, style="bold")
+    if record is not None:
+        put(out, record.cited, 0, first=2)
+        put(out, record.why, 0, first=2)
+    print_next(out, f"next: {card.command}")
+
+
+def _print_excerpt(out: Console, part: str, excerpt: Excerpt) -> None:
+    put(out, f"{part}: {excerpt.function} ({place_of(excerpt)})", 0, style="bold")
+    for line in excerpt.lines:
+        indent = "  " + " " * (len(line) - len(line.lstrip()))
+        is_comment = line.lstrip().startswith("#")
+        wrapped = textwrap.wrap(
+            line.strip(),
+            out.width,
+            initial_indent=indent,
+            subsequent_indent=indent + ("# " if is_comment else "    "),
+            break_on_hyphens=False,
+        )
+        for piece in wrapped:
+            out.print(Text(piece, style="dim" if is_comment else ""), soft_wrap=True)

@@ -1,0 +1,106 @@
+"""All that is known about one rule of a proved spec."""
+
+from __future__ import annotations
+
+import shlex
+from dataclasses import dataclass
+from typing import Any
+
+from model_check.behaviour.explain import shown_place
+from model_check.behaviour.trace import Trace, spec_reference
+from model_check.prove.needs import Needs
+from proofs.catalogue import Related, broken_without
+from proofs.rules.excerpts import Excerpt, guards, marks
+from proofs.rules.runs import counterexample
+from spec.language import Protocol
+from spec.language.values import rule_id
+from spec.rules import Rule, is_shipped, rules_of
+
+ASSUMED = "The spec has no guard for this rule. It assumes it of its quorum system."
+
+PACKAGES = {
+    "Raft": ("raft", "host"),
+    "Paxos": ("paxos",),
+    "MultiPaxos": ("multi_paxos",),
+}
+"""The folders of `impl/` that implement a spec, or the specs that extend it."""
+
+
+@dataclass(frozen=True)
+class Card:
+    """A rule in the paper, the spec, the code and the proof, and a run without it."""
+
+    name: str
+    record: Rule | None
+    """None for a rule of a user's spec. The comments in `spec` then explain it."""
+    spec: list[Excerpt]
+    code: list[Excerpt]
+    breaks: list[Related]
+    """The lemmas that a step is known to break without the rule, although all hold before it."""
+    run: Trace | None
+    """A violation without the rule, which CPython has replayed. None if no run is stored."""
+    command: str
+    """The command that searches for such a run."""
+
+    def to_json(self) -> dict[str, Any]:
+        """The card as JSON values."""
+        record, run = self.record, self.run
+        return {
+            "rule": self.name,
+            "says": record and record.says,
+            "paper": record and record.paper,
+            "why": record and record.why,
+            "spec_lines": [_lines(excerpt) for excerpt in self.spec],
+            "code_lines": [_lines(excerpt) for excerpt in self.code],
+            "breaks": [{"lemma": r.name, "actions": list(r.actions)} for r in self.breaks],
+            "violates": run and run.violates,
+            "steps": run and [str(step) for step, _ in run.steps],
+            "command": self.command,
+        }
+
+
+def place_of(excerpt: Excerpt) -> str:
+    """The file and the first line of an excerpt, as reports show them."""
+    return shown_place(str(excerpt.file), excerpt.line)
+
+
+def _lines(excerpt: Excerpt) -> dict[str, str]:
+    return {"place": place_of(excerpt), "function": excerpt.function, "text": excerpt.text}
+
+
+def card(needs: Needs, name: str) -> Card:
+    """The card of a rule of a proof's spec. `name` is written as in the spec."""
+    protocol = needs.protocol
+    stored = counterexample(protocol, name)
+    run = stored.replay() if stored else None
+    breaks = broken_without(needs, rule_id(name))
+    if not breaks and stored and run:
+        lemmas = [lemma for lemma in stored.broken_lemmas if lemma in needs.stated]
+        breaks = [Related(lemma, (stored.breaking_action,)) for lemma in lemmas]
+    spec = stored.spec if stored else spec_reference(protocol)
+    return Card(
+        name,
+        rules_of(protocol).get(name),
+        guards(protocol, rule_id(name)),
+        code_of(protocol, name),
+        breaks,
+        run,
+        shlex.join(["ionian", "break", spec, "--rule", rule_id(name)]),
+    )
+
+
+def cards(needs: Needs) -> list[Card]:
+    """The cards of all rules."""
+    return [card(needs, name) for name in rule_names(needs.protocol)]
+
+
+def rule_names(protocol: type[Protocol]) -> list[str]:
+    """The rules that have records, in their order, and then the others."""
+    return list(dict.fromkeys((*rules_of(protocol), *(name for _, name in protocol.ir.rules))))
+
+
+def code_of(protocol: type[Protocol], name: str) -> list[Excerpt]:
+    """The marked lines of a rule in the code that implements a spec."""
+    specs = [ancestor.__name__ for ancestor in filter(is_shipped, protocol.__mro__)]
+    packages = [package for spec in specs for package in PACKAGES.get(spec, ())]
+    return [mark.excerpt for package in packages for mark in marks(package) if mark.rule == name]

@@ -1,0 +1,158 @@
+"""The cards of the rules as Markdown. `python -m proofs.study` writes the pages."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from model_check.behaviour.lanes import diagram
+from model_check.behaviour.specs import find_protocol
+from model_check.behaviour.trace import Trace
+from model_check.behaviour.wording import counted
+from model_check.prove.needs import Needs
+from proofs import shipped_proof
+from proofs.catalogue import anchor
+from proofs.rules.card import ASSUMED, Card, card
+from proofs.rules.excerpts import ROOT, Excerpt
+from proofs.rules.runs import own_rules
+from spec.language import Protocol
+
+
+@dataclass(frozen=True)
+class Page:
+    """A page of rules. Each part has a heading, and the own rules of one spec."""
+
+    title: str
+    papers: str
+    parts: dict[str, str]
+    """The heading for the name of each spec."""
+
+
+PAGES = {
+    "raft": Page(
+        "The rules of Raft",
+        '"Raft" is [the extended paper](https://raft.github.io/raft.pdf) of Ongaro and Ousterhout '
+        '(2014). "Dissertation" is Ongaro\'s "Consensus: Bridging Theory and Practice" (2014).',
+        {
+            "raft": "The rules of Figure 2",
+            "deployed-raft": "The rules of members, reads and leases",
+            "durable-raft": "The rules of a write that takes time",
+        },
+    ),
+    "paxos": Page(
+        "The rules of Paxos",
+        'The paper is Lamport\'s "Paxos Made Simple" (2001).',
+        {"paxos": "Single-Decree Paxos", "multi-paxos": "Multi-Paxos", "voting": "Voting"},
+    ),
+}
+
+
+def file_of(name: str) -> str:
+    """The name of a page's file in `proofs/`."""
+    return f"{name}-rules.md"
+
+
+def link_to(protocol: type[Protocol], rule: str) -> str:
+    """The address of a rule of a shipped proof, relative to `proofs/`."""
+    return next(
+        f"{file_of(name)}#{anchor(_heading(name, spec, rule))}"
+        for name, chosen in PAGES.items()
+        for spec in chosen.parts
+        if issubclass(protocol, find_protocol(spec)) and rule in own_rules(find_protocol(spec))
+    )
+
+
+def page(name: str) -> str:
+    """The text of a page of `PAGES`."""
+    chosen = PAGES[name]
+    by_spec = {spec: _own_cards(spec) for spec in chosen.parts}
+    introduction = (
+        "Each rule stands here with its place in the paper, its lines in the spec and in the code, "
+        "the lemmas that rest on it, and a run that breaks without it. "
+        f'`ionian prove {name} --why "RULE"` shows the same in a terminal. '
+        "`python -m proofs.study` writes this page."
+    )
+    parts = [f"# {chosen.title}", _wrapped(introduction), _wrapped(chosen.papers)]
+    parts.append("\n".join(_index(name, by_spec)))
+    for spec, cards in by_spec.items():
+        parts.append(f"## {chosen.parts[spec]}")
+        for found in cards:
+            parts += _section(found, _heading(name, spec, found.name), spec)
+    return "\n\n".join(parts) + "\n"
+
+
+def _own_cards(spec: str) -> list[Card]:
+    needs = Needs(shipped_proof(spec))
+    return [card(needs, rule) for rule in own_rules(find_protocol(spec))]
+
+
+def _heading(name: str, spec: str, rule: str) -> str:
+    """A rule's name. If the page's first spec has a rule of this name too, the spec's follows."""
+    is_repeated = spec != name and rule in own_rules(find_protocol(name))
+    return f"{rule} ({spec})" if is_repeated else rule
+
+
+def _index(name: str, by_spec: dict[str, list[Card]]) -> Iterator[str]:
+    yield "| rule | spec | paper |\n|---|---|---|"
+    for spec, cards in by_spec.items():
+        for found in cards:
+            paper = found.record.paper if found.record else ""
+            target = anchor(_heading(name, spec, found.name))
+            yield f"| [{found.name}](#{target}) | `{spec}` | {paper or 'none'} |"
+
+
+def _section(found: Card, heading: str, spec: str) -> Iterator[str]:
+    record = found.record
+    assert record is not None, "each rule of a shipped spec has a record"
+    yield f"### {heading}"
+    yield _wrapped(f"**{record.says}** " + (f"({record.paper})" if record.paper else ""))
+    yield _wrapped(record.why)
+    for excerpt in found.spec:
+        yield from _excerpt("Spec", excerpt)
+    if record.is_assumption:
+        yield f"**Spec:** {ASSUMED}"
+    for excerpt in found.code:
+        yield from _excerpt("Code", excerpt)
+    if record.not_in_code:
+        yield _wrapped(f"**Code:** no line is needed. {record.not_in_code}")
+    lemmas = [
+        f"- [`{lemma.name}`]({spec}.md#{lemma.name}), in {', '.join(lemma.actions)}"
+        for lemma in found.breaks
+    ]
+    yield "**Proof:** without the rule, a step breaks:"
+    yield "\n".join(lemmas)
+    assert found.run is not None, "a stored run is out of date; run python -m proofs.rules.runs"
+    steps = counted(len(found.run.steps), "step")
+    yield f"**Run:** without the rule, {steps} violate `{found.run.violates}`."
+    yield f"<details><summary>The run of <code>{found.command}</code></summary>"
+    yield "\n".join(_table(found.run))
+    yield "</details>"
+
+
+def _excerpt(part: str, excerpt: Excerpt) -> Iterator[str]:
+    file = excerpt.file.relative_to(ROOT).as_posix()
+    yield f"**{part}:** `{excerpt.function}` in [{file}](../{file}#L{excerpt.line})"
+    yield f"```python\n{excerpt.text}\n```"
+
+
+def _table(run: Trace) -> Iterator[str]:
+    """One row for each step, with the states that have changed."""
+    assert run.origin.protocol is not None, "CPython has replayed the run"
+    lanes = diagram(run.origin.protocol, run)
+    yield f"| step | {' | '.join(lanes.lanes)} | what happens |"
+    yield "|---" * (len(lanes.lanes) + 2) + "|"
+    before = ("",) * len(lanes.lanes)
+    for row in lanes.rows:
+        changed = [new if new != old else "" for old, new in zip(before, row.cells, strict=True)]
+        cells = " | ".join(f"`{cell.strip()}`" if cell.strip() else "" for cell in changed)
+        caption = " ".join(row.caption.replace("->", "→").split())
+        note = " **This step breaks the rule.**" if row.note else ""
+        yield f"| {row.number} | {cells} | {caption}{'.' if note else ''}{note} |"
+        before = row.cells
+    if lanes.legend:
+        yield f"\nKey: {lanes.legend}"
+
+
+def _wrapped(text: str) -> str:
+    return textwrap.fill(text, 100, break_long_words=False, break_on_hyphens=False)
