@@ -83,12 +83,6 @@ def _related(pairs: Iterable[tuple[str, str]]) -> list[Related]:
     return [Related(name, tuple(found)) for name, found in actions.items()]
 
 
-def broken_without(needs: Needs, rule: str) -> list[Related]:
-    """The lemmas that a recorded step breaks without a rule, which is given by its id."""
-    questions = [step.question for step in needs.without_rules() if step.question.rule == rule]
-    return _related((q.obligation.lemma, q.obligation.action) for q in questions)
-
-
 def anchor(heading: str) -> str:
     """The anchor that GitHub gives a heading."""
     return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")

@@ -31,10 +31,9 @@ def print_card(out: Console, card: Card) -> None:
         _print_excerpt(out, "Code", excerpt)
     if record is not None and record.not_in_code:
         put(out, f"Code: no line is needed. {record.not_in_code}", 0)
-    if card.breaks:
-        put(out, "Proof: without the rule, a step breaks", 0, style="bold")
-    for lemma in card.breaks:
-        put(out, f"{lemma.name} (in {', '.join(lemma.actions)})", 2)
+    for action, lemmas in card.breaks.items():
+        put(out, f"Proof: without the rule, a step of {action} breaks", 0, style="bold")
+        put(out, ", ".join(lemmas), 0, first=2)
     out.print()
     put(out, f"Rule: {card.name}", 0, style="bold")
     if record is not None:

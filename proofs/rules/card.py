@@ -9,7 +9,6 @@ from typing import Any
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.trace import Trace, spec_reference
 from model_check.prove.needs import Needs
-from proofs.catalogue import Related, broken_without
 from proofs.rules.excerpts import Excerpt, guards, marks
 from proofs.rules.runs import counterexample
 from spec.language import Protocol
@@ -35,8 +34,8 @@ class Card:
     """None for a rule of a user's spec. The comments in `spec` then explain it."""
     spec: list[Excerpt]
     code: list[Excerpt]
-    breaks: list[Related]
-    """The lemmas that a step is known to break without the rule, although all hold before it."""
+    breaks: dict[str, list[str]]
+    """For an action: the lemmas that its step can break without the rule, if all held before."""
     run: Trace | None
     """A violation without the rule, which CPython has replayed. None if no run is stored."""
     command: str
@@ -52,7 +51,7 @@ class Card:
             "why": record and record.why,
             "spec_lines": [_lines(excerpt) for excerpt in self.spec],
             "code_lines": [_lines(excerpt) for excerpt in self.code],
-            "breaks": [{"lemma": r.name, "actions": list(r.actions)} for r in self.breaks],
+            "breaks": self.breaks,
             "violates": run and run.violates,
             "steps": run and [str(step) for step, _ in run.steps],
             "command": self.command,
@@ -73,10 +72,10 @@ def card(needs: Needs, name: str) -> Card:
     protocol = needs.protocol
     stored = counterexample(protocol, name)
     run = stored.replay() if stored else None
-    breaks = broken_without(needs, rule_id(name))
+    breaks = _broken_without(needs, name)
     if not breaks and stored and run:
         lemmas = [lemma for lemma in stored.broken_lemmas if lemma in needs.stated]
-        breaks = [Related(lemma, (stored.breaking_action,)) for lemma in lemmas]
+        breaks = {stored.breaking_action: lemmas} if lemmas else {}
     spec = stored.spec if stored else spec_reference(protocol)
     return Card(
         name,
@@ -87,6 +86,16 @@ def card(needs: Needs, name: str) -> Card:
         run,
         shlex.join(["ionian", "break", spec, "--rule", rule_id(name)]),
     )
+
+
+def _broken_without(needs: Needs, name: str) -> dict[str, list[str]]:
+    """What the proof's recorded steps break without a rule."""
+    broken: dict[str, list[str]] = {}
+    for step in needs.without_rules():
+        if step.question.rule == rule_id(name):
+            obligation = step.question.obligation
+            broken.setdefault(obligation.action, []).append(obligation.lemma)
+    return broken
 
 
 def cards(needs: Needs) -> list[Card]:
@@ -103,4 +112,4 @@ def code_of(protocol: type[Protocol], name: str) -> list[Excerpt]:
     """The marked lines of a rule in the code that implements a spec."""
     specs = [ancestor.__name__ for ancestor in filter(is_shipped, protocol.__mro__)]
     packages = [package for spec in specs for package in PACKAGES.get(spec, ())]
-    return [mark.excerpt for package in packages for mark in marks(package) if mark.rule == name]
+    return [mark.excerpt for package in packages for mark in marks(package, name)]

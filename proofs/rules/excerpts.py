@@ -59,12 +59,13 @@ def guards(protocol: type[Protocol], rule: str) -> list[Excerpt]:
     return sorted(found, key=lambda excerpt: (excerpt.file, excerpt.line))
 
 
-def marks(package: str) -> Iterator[Mark]:
-    """The marks in a folder of `impl/`."""
+def marks(package: str, rule: str | None = None) -> Iterator[Mark]:
+    """The marks in a folder of `impl/`: those of one rule, or all."""
     for file in sorted((ROOT / "impl" / package).glob("*.py")):
         lines = linecache.getlines(str(file))
         for number, line in enumerate(lines, start=1):
-            if mark := _MARK.fullmatch(line.rstrip()):
+            mark = _MARK.fullmatch(line.rstrip())
+            if mark and rule in (None, mark[1]):
                 below = number
                 while _is_comment(lines[below - 1]):
                     below += 1

@@ -116,12 +116,9 @@ def _section(found: Card, heading: str, spec: str) -> Iterator[str]:
         yield from _excerpt("Code", excerpt)
     if record.not_in_code:
         yield _wrapped(f"**Code:** no line is needed. {record.not_in_code}")
-    lemmas = [
-        f"- [`{lemma.name}`]({spec}.md#{lemma.name}), in {', '.join(lemma.actions)}"
-        for lemma in found.breaks
-    ]
-    yield "**Proof:** without the rule, a step breaks:"
-    yield "\n".join(lemmas)
+    for action, lemmas in found.breaks.items():
+        links = ", ".join(f"[`{lemma}`]({spec}.md#{lemma})" for lemma in lemmas)
+        yield _wrapped(f"**Proof:** without the rule, a step of `{action}` breaks {links}.")
     assert found.run is not None, "a stored run is out of date; run python -m proofs.rules.runs"
     steps = counted(len(found.run.steps), "step")
     yield f"**Run:** without the rule, {steps} violate `{found.run.violates}`."

@@ -85,7 +85,7 @@ def test_why_shows_all_but_the_run_on_one_screen(capsys, monkeypatch, tmp_path, 
     assert text.startswith("Run: without the rule, 16 steps violate state_machine_safety.")
     assert "Spec: store (spec/raft.py:" in screen
     assert "node.commit_to(min(m.leader_commit, match_index))" in screen
-    assert "state_machine_safety (in handle_append_entries)" in screen
+    assert "a step of handle_append_entries breaks state_machine_safety" in screen
     assert "(Raft, Figure 2, AppendEntries, rule 5)" in screen
     written = json.loads((tmp_path / "rule.json").read_text())
     assert (written["rule"], len(written["steps"])) == (CLAMP, 16)
