@@ -19,7 +19,8 @@ def rule_called(proof: type[Protocol], name: str) -> str | None:
 
     Raises SpecError for other words: the name of a lemma has neither spaces nor hyphens.
     """
-    if any(found.name == name for found in (*proof.ir.properties, *proof.ir.refinements)):
+    lemmas = {found.name for found in proof.ir.properties}
+    if name in lemmas | {mapping.name for mapping in proof.ir.refinements}:
         return None
     rules = {rule_id(rule): rule for rule in rule_names(proof)}
     if rule_id(name) in rules:
