@@ -62,7 +62,7 @@ def test_what_is_no_run_of_this_protocol_is_refused(tmp_path: Path) -> None:
     ):
         with pytest.raises(IonianError, match=message):
             open_file(behaviours, "run", wrong.encode())
-    for data, message in ((gzip.compress(bytes(1 << 20)) * 100, "run: the file is larger than 64 MB"), (b"\x1f\x8b" * 9, "the file is damaged")):
+    for data, message in ((gzip.compress(bytes(1 << 20)) * 100, "run: the file is larger than 64 MiB"), (b"\x1f\x8b" * 9, "the file is damaged")):
         with pytest.raises(IonianError, match=message):
             open_file(behaviours, "run", data)
 
