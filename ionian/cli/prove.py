@@ -29,6 +29,7 @@ from model_check.prove.prover import Discharge, Limits
 from model_check.prove.switched_off import provable_part
 from model_check.prove.why import why as explain_lemma
 from proofs import find_proof
+from proofs.rules.card import rule_names
 from spec.former_names import present_name
 
 _ALL_LEMMAS = "*"
@@ -169,9 +170,9 @@ def _counting(show: Callable[[str], None], more_may_follow: bool) -> Callable[[D
 def _list_lemmas(spec: str, json_file: Path | None) -> int:
     """`--why` without a name."""
     proof = provable_part(functools.partial(find_proof, spec))
-    topics = lemmas_by_topic(proof)
-    write_json(json_file, {"spec": proof.ir.name, "topics": topics})
-    print_lemmas(console(), spec, topics)
+    topics, rules = lemmas_by_topic(proof), list(rule_names(proof))
+    write_json(json_file, {"spec": proof.ir.name, "topics": topics, "rules": rules})
+    print_lemmas(console(), spec, topics, rules)
     return 0
 
 

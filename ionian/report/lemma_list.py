@@ -22,12 +22,14 @@ def lemmas_by_topic(proof: type[Protocol]) -> dict[str, list[str]]:
     return found
 
 
-def print_lemmas(out: Console, spec: str, topics: dict[str, list[str]]) -> None:
-    """Print a paragraph for each topic, and the command that explains the first name."""
+def print_lemmas(out: Console, spec: str, topics: dict[str, list[str]], rules: list[str]) -> None:
+    """Print a paragraph for each topic and one for the rules, then a command to try."""
     if not topics:
         put(out, f"{spec} has no lemma and no safety property", 0)
         return
     for topic, names in topics.items():
         put(out, f"{topic}: {', '.join(names)}", 0)
+    if rules:
+        put(out, f"rules: {'; '.join(rules)}", 0)
     first = next(iter(topics.values()))[0]
     print_next(out, f"next: ionian prove {shlex.quote(spec)} --why {first}")

@@ -109,6 +109,7 @@ def test_without_a_name_the_lemmas_are_listed(capsys, lock, tmp_path):
     names = [name for names in topics.values() for name in names]
     assert sorted(names) == ["holders_asked", "mutex", "one_owner"]
     assert all(name in text for name in names)
+    assert "rules: grant only a free lock" in text
     assert text.replace("\\ ", "").endswith("--why mutex")
 
 
