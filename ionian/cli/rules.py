@@ -25,7 +25,7 @@ def rule_called(proof: type[Protocol], name: str) -> str | None:
     rules = {rule_id(rule): rule for rule in rule_names(proof)}
     if rule_id(name) in rules:
         return rules[rule_id(name)]
-    if rules and not name.isidentifier():
+    if rules and name and not name.isidentifier():
         known = list(rules.values())
         instead = nearest_or(name, known, f"write one of: {'; '.join(known)}")
         raise SpecError(f"{proof.ir.name} has no rule `{name}`; {instead}")
