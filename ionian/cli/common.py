@@ -341,11 +341,11 @@ def start_of(protocol: Protocol, from_file: str | None, at: int | None) -> Trace
     """The trace from which a search starts, checked again. Raises IonianError if it is not a trace of this protocol at this scope."""
     if from_file is None:
         if at is not None:
-            raise IonianError("--at names a step of a trace: give the trace too, with --from FILE")
+            raise IonianError("--at names a step of a saved run: give that run too, with --from FILE")
         return None
     origin, (_, trace) = Origin.of(protocol), read_trace(from_file)
     if (trace.origin.spec, trace.origin.scope) != (origin.spec, origin.scope):
-        raise IonianError(f"{from_file} is a trace of {trace.origin.spec} at {trace.origin.scope}, not of {origin.spec} at {origin.scope}")
+        raise IonianError(f"{from_file} is a run of {trace.origin.spec} at {trace.origin.scope}, not of {origin.spec} at {origin.scope}")
     chosen = trace.until(len(trace.steps) if at is None else at)
     wrong = first_wrong_step(protocol, chosen)
     if wrong:

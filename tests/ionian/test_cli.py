@@ -198,7 +198,7 @@ def test_a_search_goes_on_from_a_step_of_a_trace(capsys, trace_file):
 def test_without_a_rule_of_the_trace_its_steps_are_not_steps(capsys, trace_file):
     whole = [a for a in BROKEN if a not in ("--without", "adopt")]
     refused(capsys, ["check", *whole, "--from", str(trace_file)], "step 9 is not a step of the protocol")
-    refused(capsys, ["check", *whole, "--ballots", "3", "--from", str(trace_file)], "is a trace of paxos at Scope(acceptor=3, ballot=2, value=2)")
+    refused(capsys, ["check", *whole, "--ballots", "3", "--from", str(trace_file)], "is a run of paxos at Scope(acceptor=3, ballot=2, value=2)")
     refused(capsys, ["check", *BROKEN, "--from", str(trace_file), "--at", "99"], "step 99 is not in the trace: it has steps 1 to 12")
     refused(capsys, ["check", *BROKEN, "--at", "3"], "--from FILE")
 
