@@ -61,11 +61,11 @@ class ProveCommand(click.Command):
 @click.option("--lemma", "lemmas", multiple=True, metavar="NAME", help="Prove only this lemma or property, and the lemmas that it needs (may be repeated).")
 @click.option(
     "--why",
-    metavar="LEMMA",
+    metavar="[NAME]",
     is_flag=False,
     flag_value=_ALL_LEMMAS,
-    help="Explain a lemma instead of proving: what it needs, what needs it, and a step that goes "
-    "wrong without it. Without a name, list the lemmas.",
+    help="Explain a lemma or a rule instead of proving, and show what goes wrong without it. "
+    "Without a name, list the lemmas and the rules.",
 )
 @click.option(
     "--action",

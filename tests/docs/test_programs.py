@@ -24,6 +24,7 @@ SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
     "-m benchmarks.mutation --again": "-m benchmarks.mutation --again --size 1 --seeds 1",
     "-m proofs.ledger FILE": "-m proofs.ledger examples/protocols/fenced_lock_proof.py",
+    "-m proofs.rules.runs SPEC": "-m proofs.rules.runs voting",
     "-m proofs.ledger raft": "-m proofs.ledger paxos",
     "-m proofs.ledger deployed-raft": "-m proofs.ledger voting",
     "-m tests.conformance.mutants --write": "-m tests.conformance.mutants --write 'one vote too few'",

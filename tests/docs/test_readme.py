@@ -59,6 +59,7 @@ COMMANDS = {
     'ionian break raft --rule "vote once per term"': Command(),
     "ionian check raft": Command(long=True, quick=" --nodes 2 --terms 1 --index 1", distinct="HOLDS  "),
     "ionian prove raft": Command(long=True),
+    'ionian prove raft --why "vote once per term"': Command(),
     "ionian prove deployed-raft": Command(long=True),
     "ionian prove any-raft": Command(long=True),
     "ionian prove impl raft": Command(long=True),

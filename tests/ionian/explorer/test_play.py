@@ -31,8 +31,8 @@ def test_two_leaders_are_possible_only_without_the_rule(raft: str, page: Any) ->
     assert page.locator("a.step", has_text="n2 → n3 RequestVote").count() == 0
     assert page.locator("#n3 .locked b").inner_text() == "n2 → n3 RequestVote, term 1"
     look(page, "play")
-    page.locator("#n3 summary").click()
-    assert "Rule: vote once per term" in page.locator("#n3 li", has_text="A second vote in a term could elect a second leader.").inner_text()
+    page.locator(".refused summary", has_text="n3: ").click()
+    assert "Rule: vote once per term" in page.locator(".refused[open] li", has_text="A second vote in a term could elect a second leader.").inner_text()
     follow(page.get_by_role("button", name="Remove this rule"))
     assert page.locator("#n3 .unruly b").inner_text() == "n2 → n3 RequestVote, term 1"
     search(page, "Show me how")
