@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from benchmarks.page import timed
-from impl.simulation.cluster import Cluster
+from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.history import to_text
 from impl.simulation.latency import MILLISECOND, SECOND
 from impl.simulation.nemesis import draw_faults
@@ -52,7 +52,7 @@ def simulated(keys: int, faults: bool, seeds: int) -> Checked:
 
 
 def _simulate(keys: int, faults: bool, seed: int, path: Path) -> None:
-    cluster = Cluster("raft", NODES)
+    cluster = SimulatedCluster("raft", NODES)
     schedule = draw_faults(seed, cluster.ids, 2 * SECOND) if faults else ()
     run = Simulation(cluster, Workload(object="kv", clients=CLIENTS, keys=keys), schedule, seed)
     while len(run.history) < OPERATIONS:

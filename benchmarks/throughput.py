@@ -15,9 +15,9 @@ from pathlib import Path
 from benchmarks.page import PERFORMANCE, conditions, publish, timed
 from conformance.campaign import IMPLEMENTATIONS
 from conformance.making.outcome import Outcome
-from conformance.raft.cluster import Cluster as CheckedCluster
+from conformance.raft.cluster import RaftCluster
 from impl.raft.trace_lines import TraceLines
-from impl.simulation.cluster import PROTOCOLS, Cluster
+from impl.simulation.cluster import PROTOCOLS, SimulatedCluster
 from impl.simulation.latency import SECOND
 from impl.simulation.nemesis import draw_cluster, draw_faults
 from impl.simulation.simulation import Simulation
@@ -39,7 +39,7 @@ An event is a message, a tick, a command, a disk write, a crash or a restart.
 NODES = 3
 
 
-def simulate(cluster: Cluster, seconds: int, faulty: bool, seed: int, tracer: TraceLines | None = None) -> Counter[str]:
+def simulate(cluster: SimulatedCluster, seconds: int, faulty: bool, seed: int, tracer: TraceLines | None = None) -> Counter[str]:
     """Simulate five clients that use a register, with all kinds of faults or without any. Counts the events."""
     faults = draw_faults(seed, cluster.ids, seconds * SECOND) if faulty else ()
     run = Simulation(cluster, Workload(object="decree" if cluster.protocol == "paxos" else "register"), faults, seed, tracer=tracer)
@@ -49,7 +49,7 @@ def simulate(cluster: Cluster, seconds: int, faulty: bool, seed: int, tracer: Tr
 
 def steady(seed: int, nodes: int) -> Outcome:
     """A run without faults: one leader, and one command after another."""
-    cluster = CheckedCluster(nodes, seed)
+    cluster = RaftCluster(nodes, seed)
     cluster.elect(1)
     for number in range(1_000):
         cluster.propose(1)
@@ -92,7 +92,7 @@ def traces(nodes: int, seeds: int, seconds: int) -> str:
 def figures(quick: bool) -> Iterator[str]:
     """Measure, line by line."""
     repeats, seeds = (1, 1) if quick else (3, 20)
-    yield rates("raft, simulated", partial(simulate, Cluster("raft", NODES), 1 if quick else 6, True), 5, repeats)
+    yield rates("raft, simulated", partial(simulate, SimulatedCluster("raft", NODES), 1 if quick else 6, True), 5, repeats)
     for protocol in PROTOCOLS:
         run = IMPLEMENTATIONS[protocol.replace("-", "_")].simulation
         yield rates(f"{protocol}, with its spec", partial(check, run, NODES), seeds, repeats)

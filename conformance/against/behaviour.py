@@ -12,7 +12,7 @@ from conformance import raft
 from conformance.against.probes import Probes
 from conformance.against.twins import Difference, Obstacle, OldCode, Twins
 from conformance.explaining.shorten import shorten
-from conformance.making.cluster import Cluster, Play
+from conformance.making.cluster import Play, ScriptedCluster
 from conformance.making.outcome import Failure, Outcome
 from conformance.making.runs import Runs
 from impl.host import Host, MultiPaxosHost, RaftHost
@@ -114,7 +114,7 @@ class _Search(Behaviour):
             raise _Differs(reason)
 
 
-class _WithTwins(Cluster):
+class _WithTwins(ScriptedCluster):
     behaviour: ClassVar[Behaviour]
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
@@ -138,7 +138,7 @@ class _WithTwins(Cluster):
             probes.insert()
 
 
-class _RaftWithTwins(_WithTwins, raft.Cluster):
+class _RaftWithTwins(_WithTwins, raft.RaftCluster):
     def begin_without_snapshot(self, n: int) -> None:
         with self._twins.without_snapshot():
             super().begin_without_snapshot(n)
@@ -148,8 +148,8 @@ class _RaftWithTwins(_WithTwins, raft.Cluster):
         super()._send_offer(message)
 
 
-def _with_twins(plain: type[Cluster], behaviour: Behaviour) -> type[Cluster]:
-    bases = (_RaftWithTwins,) if plain is raft.Cluster else (_WithTwins, plain)
+def _with_twins(plain: type[ScriptedCluster], behaviour: Behaviour) -> type[ScriptedCluster]:
+    bases = (_RaftWithTwins,) if plain is raft.RaftCluster else (_WithTwins, plain)
     # A run that is printed as Python imports its class from that module's package.
     return type(plain.__name__, bases, {"behaviour": behaviour, "__module__": plain.__module__})
 
@@ -157,7 +157,7 @@ def _with_twins(plain: type[Cluster], behaviour: Behaviour) -> type[Cluster]:
 @dataclass(frozen=True, kw_only=True)
 class _WatchedRuns(Runs):
     behaviour: Behaviour
-    plain: type[Cluster]
+    plain: type[ScriptedCluster]
 
     def run(self, seed: int, nodes: int) -> Outcome:
         """A failing run loses its twins and probes, so it is shortened as in the plain command."""

@@ -77,7 +77,7 @@ class OldCode:
         if "spares" in settings:
             spares["spares"] = min(settings.pop("spares"), len(ids) - 1)
             settings["dynamic_members"] = True
-        with_ids = type("Cluster", (self._simulated,), {"ids": ids})
+        with_ids = type("WithIds", (self._simulated,), {"ids": ids})
         voters = len(ids) - sum(spares.values())
         cluster = with_ids(play.make.protocol, voters, settings, **spares)
         found: Mapping[int, Host] = cluster.hosts(play.seed, machine)

@@ -1,6 +1,6 @@
 """Repeats a changed run, so that the events that are left still mean the same.
 
-A call of `Cluster` depends on all calls before it. It names a message by its position on a link, and a timer expires after a certain number of ticks.
+A cluster's call depends on all calls before it. It names a message by its position on a link, and a timer expires after a certain number of ticks.
 So a run that is shortened consists of steps (`Step`), which say what is meant:
 
 - `deliver`, `redeliver` and `lose` name a message by its kind and by the step that caused it.
@@ -27,7 +27,7 @@ MOST_TICKS = 25
 WRITES = ("begin", "finish")
 _OFFERS = ("offer", "offer_snapshot")
 _BETWEEN = ("deliver", "redeliver", "lose", "transfer", "report", "disconnect", *_OFFERS)
-"""The methods of Cluster whose first two arguments are nodes."""
+"""The methods of ScriptedCluster whose first two arguments are nodes."""
 
 Name: TypeAlias = tuple[type, int, int]
 """The kind of a message, the number of the step that caused it, and its own number among those of this step, kind and link."""

@@ -21,7 +21,7 @@ from conformance.explaining.repeat import WRITES, Repetition, Step, renamed
 from conformance.judging.progress import Stuck
 from conformance.judging.search import brief_searches
 from conformance.making.chaos import Chaos
-from conformance.making.cluster import Cluster, Move, Play, hurried
+from conformance.making.cluster import Move, Play, ScriptedCluster, hurried
 from conformance.making.limits import limits_restored
 from conformance.making.outcome import Failure
 from conformance.making.quorums import Weighted
@@ -117,7 +117,7 @@ class _Search:
         return _Run(repetition.cluster.play(), repetition.steps) if self._fails(repetition.cluster, lambda: repetition.run(run.steps)) else None
 
     @limits_restored()
-    def _fails(self, cluster: Cluster, go: Callable[[], None]) -> bool:
+    def _fails(self, cluster: ScriptedCluster, go: Callable[[], None]) -> bool:
         if self._events > 3 * _MOST_EVENTS:
             raise _TooLong
         fails = False

@@ -122,7 +122,7 @@ def node_names(hosts: Iterable[int]) -> str:
 
 
 def comment_on_event(event: events.Event) -> str:
-    """What a call of `Cluster` does not say by itself about the event that it causes."""
+    """What a call of `ScriptedCluster` does not say by itself about the event that it causes."""
     match event:
         case events.Propose(command=command):
             return repr(command)

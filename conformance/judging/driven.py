@@ -10,7 +10,7 @@ from typing import Any, ClassVar, Protocol
 from impl.host import Host
 
 
-class Cluster(Protocol):
+class DrivenCluster(Protocol):
     """A cluster in which every event is a method call."""
 
     has_roles: ClassVar[bool]

@@ -32,7 +32,7 @@ from random import Random
 from typing import Any
 
 from conformance.judging.describe import node_names
-from conformance.judging.driven import Cluster
+from conformance.judging.driven import DrivenCluster
 from conformance.judging.views import describe_node
 from impl.host import Host
 from impl.paxos import Phase
@@ -123,7 +123,7 @@ class World:
         yield from (replace(self, **{name: getattr(World(), name)}) for name in self._faults())
 
 
-def draw_world(random: Random, cluster: Cluster) -> World:
+def draw_world(random: Random, cluster: DrivenCluster) -> World:
     """A random world in which the cluster must serve its clients."""
     ids, config, is_quorum = list(cluster.hosts), next(iter(cluster.hosts.values())).config, _quorums(cluster)
     random.shuffle(ids)
@@ -145,25 +145,25 @@ def draw_world(random: Random, cluster: Cluster) -> World:
     return World(**world)
 
 
-def bare_majority(random: Random, cluster: Cluster) -> World:
+def bare_majority(random: Random, cluster: DrivenCluster) -> World:
     """A brief world in which as many nodes as possible are down. Each of the others is then needed."""
     ids = sorted(cluster.hosts, key=lambda n: (cluster.hosts[n].node is not None, n != leader_of(cluster), random.random()))
     return World(down=tuple(sorted(ids[: (len(ids) - 1) // 2])), in_flight_lost=True, brief=True)
 
 
-def _quorums(cluster: Cluster) -> Callable[[frozenset[int]], bool]:
+def _quorums(cluster: DrivenCluster) -> Callable[[frozenset[int]], bool]:
     """Whether some nodes are a quorum."""
     config = next(iter(cluster.hosts.values())).config
     return config.is_quorum if hasattr(config, "quorums") else majority(tuple(cluster.hosts))
 
 
-def _survives_a_cut(cluster: Cluster, down: Sequence[int]) -> bool:
+def _survives_a_cut(cluster: DrivenCluster, down: Sequence[int]) -> bool:
     """Whether each node that is up keeps a quorum, whichever link is cut."""
     up, is_quorum = frozenset(cluster.hosts) - {*down}, _quorums(cluster)
     return all(is_quorum(up - {n}) for n in up)
 
 
-def demand_progress(cluster: Cluster, world: World) -> None:
+def demand_progress(cluster: DrivenCluster, world: World) -> None:
     """Let clients use the cluster in a world. Then let other nodes be down instead, the leader first, and then none. Stuck if clients wait for ever."""
     # A shortened run may have fewer nodes than the one for which the world was sampled.
     if not _quorums(cluster)(frozenset(cluster.hosts) - {*world.down}):
@@ -186,7 +186,7 @@ def demand_progress(cluster: Cluster, world: World) -> None:
 class Clients:
     """Clients of a cluster. They send one request after the other."""
 
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: DrivenCluster) -> None:
         self.cluster, self.world = cluster, World()
         self.down: tuple[int, ...] = ()
         self.ticks = 0
@@ -422,7 +422,7 @@ class Clients:
             c.arrived(message, arrives)
 
 
-def leadership(cluster: Cluster) -> tuple[Any, int] | None:
+def leadership(cluster: DrivenCluster) -> tuple[Any, int] | None:
     """The latest term or ballot that has a leader, and this leader."""
     leaders = [(n, host.node) for n, host in cluster.hosts.items() if cluster.role(n) == "leader"]
     return max(((node.current_term if hasattr(node, "current_term") else node.max_bal, n) for n, node in leaders), default=None)
@@ -433,7 +433,7 @@ def _knows(host: Host) -> bool:
     return host.node.chosen is not None
 
 
-def leader_of(cluster: Cluster) -> int | None:
+def leader_of(cluster: DrivenCluster) -> int | None:
     """The present leader, if there is one."""
     found = leadership(cluster)
     return None if found is None else found[1]

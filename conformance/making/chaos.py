@@ -10,7 +10,7 @@ from random import Random
 from typing import Any, TypeAlias
 
 from conformance.judging.checker import RefinementChecker
-from conformance.making.cluster import Cluster, Move
+from conformance.making.cluster import Move, ScriptedCluster
 from conformance.making.echoes import echo
 from conformance.making.limits import limits_of
 from conformance.making.swarm import varied
@@ -41,7 +41,7 @@ class Chaos:
         situations: what may happen besides single events.
     """
 
-    def __init__(self, cluster: Cluster, random: Random, situations: Sequence[Situation] = ()) -> None:
+    def __init__(self, cluster: ScriptedCluster, random: Random, situations: Sequence[Situation] = ()) -> None:
         self.cluster, self.random = cluster, random
         self.ids = tuple(cluster.hosts)
         kinds = {**cluster.weights, **cluster.optional_events(), **({"situation": 0.7} if situations and len(self.ids) > 1 else {})}
@@ -146,7 +146,7 @@ class Chaos:
 
 
 class Recorder:
-    """Records a run of the simulator as method calls of a Cluster, so that it can be shortened."""
+    """Records a run of the simulator as method calls of a ScriptedCluster, so that it can be shortened."""
 
     def __init__(self, checker: RefinementChecker, hosts: Collection[Host] = ()) -> None:
         self._hosts = hosts
@@ -196,7 +196,7 @@ class Recorder:
 
 
 def _call(event: events.Event) -> Move:
-    """The method of Cluster that causes an event, and its arguments."""
+    """The method of ScriptedCluster that causes an event, and its arguments."""
     match event:
         case events.BeginWrite():
             return ("begin", event.host)

@@ -24,7 +24,7 @@ _WIDEST = 28
 """Comments start after this many characters of a call, in one column."""
 
 
-class Cluster:
+class ScriptedCluster:
     """Nodes 1..nodes. Each method is an event; an event that is not possible does nothing.
 
     Messages wait in order on the link from sender to receiver, until they are delivered or lost.
@@ -77,7 +77,7 @@ class Cluster:
         """A cluster is stuck if a client of `recover` waits for more ticks than this."""
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
-        return simulation.Cluster(self.protocol, nodes, settings).hosts(seed, CommandLog)
+        return simulation.SimulatedCluster(self.protocol, nodes, settings).hosts(seed, CommandLog)
 
     def play(self) -> Play:
         """The run so far. It can be repeated."""
@@ -304,7 +304,7 @@ class Cluster:
 
 def hurried() -> AbstractContextManager[object]:
     """New clusters have no checker, and their clients a fifth of the patience. So runs of stuck clusters are shortened quickly."""
-    return patch.object(Cluster, "hurried", True)
+    return patch.object(ScriptedCluster, "hurried", True)
 
 
 @dataclass
@@ -319,13 +319,13 @@ class Play:
         moves: The method calls.
     """
 
-    make: type[Cluster]
+    make: type[ScriptedCluster]
     nodes: int
     seed: int
     settings: dict[str, Any]
     moves: list[Move] = field(default_factory=list)
 
-    def cluster(self) -> Cluster:
+    def cluster(self) -> ScriptedCluster:
         """A new cluster, before the first call."""
         return self.make(self.nodes, self.seed, **self.settings)
 
@@ -378,14 +378,14 @@ class Play:
         width = min(_WIDEST, max(map(len, calls), default=0))
         comments = [effect.comment() for effect in self.effects()]
         lines = [f"{call:<{width}}  # {comment}" if comment else call for call, comment in zip(calls, comments, strict=True)]
-        imports = [f"from {package} import Cluster"]
+        imports = [f"from {package} import {self.make.__name__}"]
         if any(isinstance(argument, World) for move in self.moves for argument in move):
             imports.insert(0, "from conformance.judging.progress import World")
         if "quorums" in self.settings:
             imports.append("from impl.paxos import explicit, weighted")
         if scenario is not None:
             imports, lines = [*imports, f"from {scenario.__module__} import {scenario.__name__}"], [f"{scenario.__name__}(c)"]
-        return "\n".join([*imports, "", f"c = Cluster({arguments})", *lines])
+        return "\n".join([*imports, "", f"c = {self.make.__name__}({arguments})", *lines])
 
     @limits_restored()
     def effects(self) -> list[Effect]:
@@ -474,7 +474,7 @@ def _ignore(event: events.Event) -> None:
     """Stands for a checker."""
 
 
-def _roles(cluster: Cluster) -> dict[int, str]:
+def _roles(cluster: ScriptedCluster) -> dict[int, str]:
     """The role of each node, if the protocol has roles."""
     return {n: cluster.role(n) for n in cluster.hosts}
 
@@ -483,3 +483,7 @@ def as_call(move: Move) -> str:
     """A move as Python."""
     name, *arguments = move
     return f"c.{name}({', '.join(map(repr, arguments))})"
+
+
+Cluster = ScriptedCluster
+"""The former name."""

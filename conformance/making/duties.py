@@ -16,7 +16,7 @@ from unittest.mock import patch
 
 from conformance.judging.progress import Stuck, World, leadership
 from conformance.judging.violation import BrokenDuty
-from conformance.making.cluster import Cluster, hurried
+from conformance.making.cluster import ScriptedCluster, hurried
 from conformance.making.runs import with_settings
 from conformance.making.situations import elect_among, pass_time, rest, round_trip, settle, talk
 from impl.host import LogHost
@@ -28,13 +28,13 @@ LONG = 60
 """Ticks: three of the longest election timeouts, with the default settings."""
 
 
-def demand(c: Cluster, holds: object, otherwise: str, rule: str) -> None:
+def demand(c: ScriptedCluster, holds: object, otherwise: str, rule: str) -> None:
     """Raise BrokenDuty unless a duty is done. `otherwise` says what is wrong."""
     if not holds:
         raise BrokenDuty(c.checker.events, "the run ends", reason=Reason(otherwise, rule))
 
 
-def settled(c: Cluster) -> Sequence[int]:
+def settled(c: ScriptedCluster) -> Sequence[int]:
     """Let the cluster elect a leader and come to rest. Returns the nodes, the leader first."""
     settle(c)
     leader = elect_among(c, rest(c))
@@ -44,7 +44,7 @@ def settled(c: Cluster) -> Sequence[int]:
 
 
 @with_settings()
-def leader_stays(c: Cluster) -> None:
+def leader_stays(c: ScriptedCluster) -> None:
     """A bare majority is up. It is idle at first, then busy."""
     leader, follower, other = settled(c)
     before = leadership(c)
@@ -57,7 +57,7 @@ def leader_stays(c: Cluster) -> None:
 
 
 @with_settings()
-def batches_keep_their_order(c: Cluster) -> None:
+def batches_keep_their_order(c: ScriptedCluster) -> None:
     """Two batches arrive at the leader before its next Ready. Then one arrives at a follower."""
     leader, follower, _ = settled(c)
     host = c.hosts[leader]
@@ -72,7 +72,7 @@ def batches_keep_their_order(c: Cluster) -> None:
 
 
 @with_settings(max_batch_bytes=20)
-def messages_are_limited(c: Cluster) -> None:
+def messages_are_limited(c: ScriptedCluster) -> None:
     """More commands arrive than fit into a message."""
     leader, follower, _ = settled(c)
     c.propose_batch(leader, 6)
@@ -82,7 +82,7 @@ def messages_are_limited(c: Cluster) -> None:
 
 
 @with_settings(max_batch_bytes=1)
-def no_work_is_hidden(c: Cluster) -> None:
+def no_work_is_hidden(c: ScriptedCluster) -> None:
     """Clients write and read at each node. A node that reports no work must hold back no result."""
     for asked, request in product(settled(c), ("propose_batch", "read")):
         c.call([(request, asked)])
@@ -97,7 +97,7 @@ def no_work_is_hidden(c: Cluster) -> None:
 
 
 @with_settings()
-def read_outlives_a_former_leader(c: Cluster) -> None:
+def read_outlives_a_former_leader(c: ScriptedCluster) -> None:
     """A leader is replaced while it alone holds a command. A follower's read reaches it first, and then it crashes. No client asks again."""
     former, *others = settled(c)
     c.propose(former)
@@ -114,11 +114,11 @@ def read_outlives_a_former_leader(c: Cluster) -> None:
 
 
 @with_settings()
-def any_ids(c: Cluster) -> None:
+def any_ids(c: ScriptedCluster) -> None:
     """The nodes of a second cluster have the ids 70, the lowest legal one, and 9. Each is the first candidate once."""
     ids = (70, 1 if c.protocol == "raft" else 0, 9)
     for first in ids:
-        with patch.object(simulation.Cluster, "ids", ids), hurried():
+        with patch.object(simulation.SimulatedCluster, "ids", ids), hurried():
             other = type(c)()
         elect_among(other, ids, first)
         try:
@@ -132,7 +132,7 @@ def commands_in(message: Any) -> Sequence[bytes]:
     return getattr(getattr(message, "entries", message), "commands", ())
 
 
-def demand_backpressure(c: Cluster, setting: str) -> int:
+def demand_backpressure(c: ScriptedCluster, setting: str) -> int:
     """The leader hears from nobody. A setting leaves room for four commands. Returns the leader."""
     leader, *_ = settled(c)
     accepted = 0

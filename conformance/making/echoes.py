@@ -7,12 +7,12 @@ from dataclasses import fields
 from functools import cache
 from random import Random
 
-from conformance.making.cluster import Cluster
+from conformance.making.cluster import ScriptedCluster
 
 _KINDS_AT_ONCE = 3
 
 
-def echo(cluster: Cluster, n: int, random: Random) -> None:
+def echo(cluster: ScriptedCluster, n: int, random: Random) -> None:
     """A node receives old messages of a few kinds. Rare kinds are as likely as heartbeats.
 
     Every node that has ever sent it such a message repeats one, so that together they are a quorum.

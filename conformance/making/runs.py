@@ -14,7 +14,7 @@ from conformance.judging.checker import RefinementChecker
 from conformance.judging.progress import World, bare_majority, draw_world
 from conformance.judging.violation import BrokenDuty
 from conformance.making.chaos import Chaos, Recorder, Situation
-from conformance.making.cluster import Cluster, Play
+from conformance.making.cluster import Play, ScriptedCluster
 from conformance.making.limits import limits_restored
 from conformance.making.outcome import Failure, Outcome
 from conformance.making.quorums import draw_quorums
@@ -22,7 +22,7 @@ from conformance.making.schedules import Guide, Player, Route
 from conformance.making.situations import settle
 from conformance.making.successions import IMPATIENT, Successions
 from impl.host.events import Event
-from impl.simulation.cluster import Cluster as SimulatedCluster
+from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.nemesis import draw_faults
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import Workload
@@ -108,7 +108,7 @@ class Runs:
         optional_checks: What is checked only if the nodes show it, with the words for its absence.
     """
 
-    cluster: type[Cluster]
+    cluster: type[ScriptedCluster]
     spec: type[Protocol]
     draw_settings: Callable[[Random], dict[str, Any]]
     scenarios: Mapping[int, tuple[Scenario, ...]]
@@ -150,7 +150,7 @@ class Runs:
             total += Outcome(0, 0, stopped.failure)
         return total
 
-    def _start(self, nodes: int, seed: int, **settings: Any) -> Cluster:
+    def _start(self, nodes: int, seed: int, **settings: Any) -> ScriptedCluster:
         play = Play(self.cluster, nodes, seed, settings)
         try:
             return play.cluster()
@@ -192,7 +192,7 @@ class Runs:
         quorums = draw_quorums(random, nodes) if self.weighted else None
         return settings if quorums is None else {**settings, "quorums": quorums}
 
-    def cluster_for(self, scenario: Scenario, nodes: int) -> Cluster:
+    def cluster_for(self, scenario: Scenario, nodes: int) -> ScriptedCluster:
         """A new cluster with the settings of a scenario."""
         return self._start(nodes, 0, **_own_settings.get(scenario, self.scenario_settings))
 
@@ -234,7 +234,7 @@ class Runs:
 
         return self._followed(go, cluster.checker, cluster.play, chaos.happened)
 
-    def guided(self, guide: Guide, nodes: int, world: Callable[[Random, Cluster], World] | None = None) -> Outcome:
+    def guided(self, guide: Guide, nodes: int, world: Callable[[Random, ScriptedCluster], World] | None = None) -> Outcome:
         """The run of a guide's next schedule. At its end, the cluster must serve clients in a world, if one is given."""
         schedule = guide.draw()
         cluster = self._start(nodes, schedule.seed, **self._settings(Random(schedule.seed), nodes))
@@ -351,7 +351,7 @@ class Runs:
         return self._followed(go, recorder.checker, play)
 
     def watch(self, simulation: Simulation, play: Callable[[], Play]) -> None:
-        """Called before a run of the simulator, which has no Cluster for a subclass to extend."""
+        """Called before a run of the simulator, which has no ScriptedCluster for a subclass to extend."""
 
     @staticmethod
     def _followed(go: Callable[[], None], checker: RefinementChecker, play: Callable[[], Play], covered: Counter[str] | None = None) -> Outcome:

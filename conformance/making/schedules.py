@@ -15,7 +15,7 @@ from random import Random
 from typing import Any, NamedTuple, Protocol
 
 from conformance.judging.progress import leader_of
-from conformance.making.cluster import Cluster
+from conformance.making.cluster import ScriptedCluster
 from conformance.making.echoes import echo
 from conformance.making.situations import MOST_TICKS, propose_many, reboot, rest
 from conformance.making.swarm import varied
@@ -73,7 +73,7 @@ class Route(Protocol):
 class Player:
     """Turns actions into the events of a cluster."""
 
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: ScriptedCluster) -> None:
         self.c = cluster
         self._stalled = 0
         """The node whose disk finishes no write."""
@@ -191,7 +191,7 @@ class Player:
 class Guide:
     """Draws schedules, and learns from the abstract states that they reach."""
 
-    def __init__(self, cluster: type[Cluster], nodes: int, random: Random, more: Mapping[str, float] | None = None) -> None:
+    def __init__(self, cluster: type[ScriptedCluster], nodes: int, random: Random, more: Mapping[str, float] | None = None) -> None:
         self._random, self._ids = random, range(1, nodes + 1)
         self._kinds = {kind: weight for kind, weight in _KINDS.items() if kind not in ("compact", "transfer") or hasattr(cluster, kind)}
         self._kinds |= {kind: weight for kind, weight in _OPTIONAL.items() if kind in cluster.weights}

@@ -10,37 +10,37 @@ from collections.abc import Callable, Collection, Sequence
 from itertools import product
 from typing import Any
 
-from conformance.making.cluster import Cluster
+from conformance.making.cluster import ScriptedCluster
 
 MOST_TICKS = 40
 """In a group with a majority, an election ends within this time."""
 
 
-def rest(c: Cluster, *without: int) -> list[int]:
+def rest(c: ScriptedCluster, *without: int) -> list[int]:
     """All other nodes."""
     return [n for n in c.hosts if n not in without]
 
 
-def reboot(c: Cluster, n: int, surviving: int = 0) -> None:
+def reboot(c: ScriptedCluster, n: int, surviving: int = 0) -> None:
     """A node crashes and restarts. Of an unfinished disk write, the given number of parts survives."""
     c.crash(n, surviving)
     c.restart(n)
 
 
-def propose_many(c: Cluster, n: int, count: int) -> None:
+def propose_many(c: ScriptedCluster, n: int, count: int) -> None:
     """Commands arrive at a node, one after the other."""
     for _ in range(count):
         c.propose(n)
 
 
-def tell(c: Cluster, sender: int, receiver: int) -> None:
+def tell(c: ScriptedCluster, sender: int, receiver: int) -> None:
     """The sender writes, all its messages arrive, and the receiver writes."""
     c.work(sender)
     c.deliver_all(sender, receiver)
     c.work(receiver)
 
 
-def answer(c: Cluster, sender: int, *receivers: int) -> None:
+def answer(c: ScriptedCluster, sender: int, *receivers: int) -> None:
     """Each receiver in turn gets what the sender has sent, and writes. Its replies arrive."""
     for n in receivers:
         c.deliver_all(sender, n)
@@ -48,18 +48,18 @@ def answer(c: Cluster, sender: int, *receivers: int) -> None:
         c.deliver_all(n, sender)
 
 
-def round_trip(c: Cluster, sender: int, *receivers: int) -> None:
+def round_trip(c: ScriptedCluster, sender: int, *receivers: int) -> None:
     """The sender writes, and the receivers answer."""
     c.work(sender)
     answer(c, sender, *receivers)
 
 
-def talk(c: Cluster, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()) -> None:
-    """The nodes of a group hear each other: see `Cluster.talk`."""
+def talk(c: ScriptedCluster, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()) -> None:
+    """The nodes of a group hear each other: see `ScriptedCluster.talk`."""
     c.talk(group, rounds, waiting)
 
 
-def pass_time(c: Cluster, group: Sequence[int], ticks: int) -> None:
+def pass_time(c: ScriptedCluster, group: Sequence[int], ticks: int) -> None:
     """The clocks of a group tick, and its nodes hear each other."""
     for _ in range(ticks):
         for n in group:
@@ -67,7 +67,7 @@ def pass_time(c: Cluster, group: Sequence[int], ticks: int) -> None:
         talk(c, group)
 
 
-def elect_among(c: Cluster, group: Sequence[int], first: int | None = None) -> int:
+def elect_among(c: ScriptedCluster, group: Sequence[int], first: int | None = None) -> int:
     """Time passes in a group until one of its nodes leads: if possible `first`, whose clock is faster."""
     for number in range(MOST_TICKS):
         leader = next((n for n in group if c.role(n) == "leader"), None)
@@ -80,21 +80,21 @@ def elect_among(c: Cluster, group: Sequence[int], first: int | None = None) -> i
     return group[0]
 
 
-def settle(c: Cluster) -> None:
+def settle(c: ScriptedCluster) -> None:
     """One node leads, and a command is committed everywhere."""
     leader = elect_among(c, list(c.hosts))
     c.propose(leader)
     talk(c, list(c.hosts))
 
 
-def replace_leader(c: Cluster, leader: int, successor: int | None = None) -> None:
+def replace_leader(c: ScriptedCluster, leader: int, successor: int | None = None) -> None:
     """The other nodes elect a new leader, if possible `successor`, and commit a command."""
     others = rest(c, leader)
     c.propose(elect_among(c, others, successor))
     talk(c, others)
 
 
-def deposed_without_notice(c: Cluster, leader: int, other: int) -> None:
+def deposed_without_notice(c: ScriptedCluster, leader: int, other: int) -> None:
     """The leader is cut off. It still takes commands and reads, while the others elect a new leader and commit more."""
     c.propose(leader)
     c.work(leader)
@@ -106,7 +106,7 @@ def deposed_without_notice(c: Cluster, leader: int, other: int) -> None:
     c.work(other)
 
 
-def read_kept_over_a_loss_of_leadership(c: Cluster, leader: int, other: int) -> None:
+def read_kept_over_a_loss_of_leadership(c: ScriptedCluster, leader: int, other: int) -> None:
     """The answers that confirm a read arrive only after others have led and committed more."""
     c.read(leader)
     c.work(leader)
@@ -122,7 +122,7 @@ def read_kept_over_a_loss_of_leadership(c: Cluster, leader: int, other: int) -> 
     elect_among(c, [leader, *majority], leader)
 
 
-def overlapping_reads(c: Cluster, leader: int, other: int) -> None:
+def overlapping_reads(c: ScriptedCluster, leader: int, other: int) -> None:
     """A second read arrives at any node while the confirmations of the first are on their way."""
     for first, second in product((leader, other), repeat=2):
         c.read(first)
@@ -137,7 +137,7 @@ def overlapping_reads(c: Cluster, leader: int, other: int) -> None:
         talk(c, rest(c))
 
 
-def answer_from_before_a_restart(c: Cluster, leader: int, other: int) -> None:
+def answer_from_before_a_restart(c: ScriptedCluster, leader: int, other: int) -> None:
     """A node's answer arrives after its receiver has crashed, restarted and been elected again."""
     c.propose(leader)
     tell(c, leader, other)
@@ -149,7 +149,7 @@ def answer_from_before_a_restart(c: Cluster, leader: int, other: int) -> None:
     c.work(leader)
 
 
-def crash_within_a_write(c: Cluster, leader: int, other: int) -> None:
+def crash_within_a_write(c: ScriptedCluster, leader: int, other: int) -> None:
     """A node crashes while it writes entries. Some of them are on its disk."""
     propose_many(c, leader, 3)
     c.work(leader)
@@ -159,7 +159,7 @@ def crash_within_a_write(c: Cluster, leader: int, other: int) -> None:
     talk(c, [leader, other])
 
 
-def slow_disk_at_the_leader(c: Cluster, leader: int, other: int) -> None:
+def slow_disk_at_the_leader(c: ScriptedCluster, leader: int, other: int) -> None:
     """Only one other node is up. It has acknowledged a command before the leader's own write ends; nothing else happens then."""
     for n in rest(c, leader, other)[: (len(c.hosts) - 1) // 2]:
         c.crash(n)
@@ -171,14 +171,14 @@ def slow_disk_at_the_leader(c: Cluster, leader: int, other: int) -> None:
     talk(c, list(c.hosts))
 
 
-def many_commands(c: Cluster, leader: int, other: int) -> None:
+def many_commands(c: ScriptedCluster, leader: int, other: int) -> None:
     """More commands arrive than fit into one batch, then none."""
     propose_many(c, leader, 6)
     c.propose(other)
     talk(c, list(c.hosts))
 
 
-def everybody_restarts(c: Cluster, leader: int, other: int) -> None:
+def everybody_restarts(c: ScriptedCluster, leader: int, other: int) -> None:
     """All nodes crash while messages are on their way. A new leader is elected, and the old messages arrive."""
     c.propose(leader)
     c.work(leader)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from random import Random
 
-from conformance.making.cluster import Cluster
+from conformance.making.cluster import ScriptedCluster
 from conformance.making.situations import elect_among, pass_time, reboot, rest, tell
 
 IMPATIENT = {"election_ticks": 3, "heartbeat_ticks": 1}
@@ -22,7 +22,7 @@ _LONGEST_LEASE = 12
 class Successions:
     """Makes the events of one such run."""
 
-    def __init__(self, cluster: Cluster, random: Random) -> None:
+    def __init__(self, cluster: ScriptedCluster, random: Random) -> None:
         self._cluster = cluster
         self._random = random
         self._requests = ["propose", *cluster.optional_events()]

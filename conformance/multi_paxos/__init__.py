@@ -7,6 +7,6 @@ The steps of the spec for an event are those of Paxos, for each slot: `conforman
 `cluster.py` and `scenarios.py` make the runs.
 """
 
-from conformance.multi_paxos.cluster import Cluster
+from conformance.multi_paxos.cluster import Cluster, MultiPaxosCluster
 
-__all__ = ["Cluster"]
+__all__ = ["Cluster", "MultiPaxosCluster"]

@@ -11,14 +11,14 @@ from impl.host import events
 from impl.multi_paxos import ProposalRefused
 
 
-class Cluster(cluster.Cluster):
+class MultiPaxosCluster(cluster.ScriptedCluster):
     """Its events, with reads and batches of commands."""
 
     protocol = "multi-paxos"
     checker_class = Checker
     refusals = (ProposalRefused,)
     brisk: ClassVar[Mapping[str, Any]] = {"election_ticks": 2, "heartbeat_ticks": 1}
-    weights: ClassVar[Mapping[str, float]] = {**cluster.Cluster.weights, "read": 2, "propose_batch": 1}
+    weights: ClassVar[Mapping[str, float]] = {**cluster.ScriptedCluster.weights, "read": 2, "propose_batch": 1}
 
     def resume(self, n: int) -> None:
         """The node restarts from its disk, and its state machine has survived the crash (duty 8)."""
@@ -26,3 +26,7 @@ class Cluster(cluster.Cluster):
         if host.node is None:
             self._note("resume", n)
             self._handle(events.Resume(n))
+
+
+Cluster = MultiPaxosCluster
+"""The former name. Runs that earlier releases have printed as Python import it."""

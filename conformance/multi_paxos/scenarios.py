@@ -12,7 +12,7 @@ from conformance.judging.progress import World
 from conformance.making.duties import DUTIES, demand, demand_backpressure
 from conformance.making.runs import Runs, with_settings
 from conformance.making.situations import SITUATIONS, pass_time, reboot, tell
-from conformance.multi_paxos.cluster import Cluster
+from conformance.multi_paxos.cluster import MultiPaxosCluster
 from spec.multi_paxos import MultiPaxos
 
 SETTINGS = {"election_ticks": 3, "heartbeat_ticks": 2}
@@ -21,13 +21,13 @@ MOST_TICKS = 100
 """A correct node becomes candidate after a few ticks, and needs at most two elections."""
 
 
-def ask(c: Cluster, n: int, other: int) -> None:
+def ask(c: MultiPaxosCluster, n: int, other: int) -> None:
     """A node's messages reach another node, and its replies arrive."""
     tell(c, n, other)
     tell(c, other, n)
 
 
-def lead(c: Cluster, n: int, follower: int) -> None:
+def lead(c: MultiPaxosCluster, n: int, follower: int) -> None:
     """A node becomes leader with the promise of one follower, after as many elections as it needs."""
     for _ in range(MOST_TICKS):
         if c.role(n) in ("", "leader"):
@@ -39,7 +39,7 @@ def lead(c: Cluster, n: int, follower: int) -> None:
     demand(c, False, f"n{n} stood for election for {MOST_TICKS} ticks and n{follower} answered each time, but n{n} does not lead", rule)
 
 
-def late_vote(c: Cluster) -> None:
+def late_vote(c: MultiPaxosCluster) -> None:
     """A leader receives a vote for its earlier ballot while it proposes another command for the same slot in a later ballot."""
     lead(c, 1, 2)
     tell(c, 1, 2)
@@ -56,7 +56,7 @@ def late_vote(c: Cluster) -> None:
     c.work(1)
 
 
-def late_promise(c: Cluster) -> None:
+def late_promise(c: MultiPaxosCluster) -> None:
     """A candidate receives a promise for its ballot from before a restart."""
     lead(c, 1, 2)
     tell(c, 1, 3)
@@ -67,7 +67,7 @@ def late_promise(c: Cluster) -> None:
     c.work(1)
 
 
-def gap(c: Cluster) -> None:
+def gap(c: MultiPaxosCluster) -> None:
     """A new leader learns of a vote in slot 2, but not of the one in slot 1."""
     lead(c, 1, 2)
     tell(c, 1, 2)
@@ -82,7 +82,7 @@ def gap(c: Cluster) -> None:
     tell(c, 2, 3)
 
 
-def forgotten_proposal(c: Cluster) -> None:
+def forgotten_proposal(c: MultiPaxosCluster) -> None:
     """n1 proposes two commands. Only n3 votes for them, and n1 crashes before it has written its own votes. Then n2 leads."""
     lead(c, 1, 2)
     c.propose(1)
@@ -96,13 +96,13 @@ def forgotten_proposal(c: Cluster) -> None:
     c.propose(2)
 
 
-def vote_unknown_to_the_leader(c: Cluster) -> None:
+def vote_unknown_to_the_leader(c: MultiPaxosCluster) -> None:
     """n3 has voted in slot 2, where the leader has proposed nothing. Reads at n3 must be answered, although no client writes any more."""
     forgotten_proposal(c)
     c.recover(World())
 
 
-def two_votes(c: Cluster) -> None:
+def two_votes(c: MultiPaxosCluster) -> None:
     """A new leader learns of votes for two commands in one slot: its own, and one in a higher ballot."""
     forgotten_proposal(c)
     c.work(2)
@@ -111,7 +111,7 @@ def two_votes(c: Cluster) -> None:
     c.work(3)
 
 
-def vote_for_a_former_leader(c: Cluster) -> None:
+def vote_for_a_former_leader(c: MultiPaxosCluster) -> None:
     """A follower has votes in the leader's ballot before and after a slot, but there only one for a command that was not chosen."""
     forgotten_proposal(c)
     tell(c, 2, 3)
@@ -123,7 +123,7 @@ def vote_for_a_former_leader(c: Cluster) -> None:
     tell(c, 2, 3)
 
 
-def catching_up(c: Cluster) -> None:
+def catching_up(c: MultiPaxosCluster) -> None:
     """A follower has missed two commands. The leader sends them again."""
     lead(c, 1, 2)
     for _ in range(2):
@@ -135,7 +135,7 @@ def catching_up(c: Cluster) -> None:
         ask(c, 1, 3)
 
 
-def late_request(c: Cluster) -> None:
+def late_request(c: MultiPaxosCluster) -> None:
     """A Prepare arrives again at a follower that has voted in its ballot and restarted."""
     for _ in range(MOST_TICKS):
         c.tick(1)
@@ -153,7 +153,7 @@ def late_request(c: Cluster) -> None:
     tell(c, 1, 2)
 
 
-def many_slots(c: Cluster) -> None:
+def many_slots(c: MultiPaxosCluster) -> None:
     """More slots are chosen at once than a Ready has room for. All of them must be applied, and then the next one."""
     lead(c, 1, 2)
     c.propose_batch(1, 4_100)
@@ -163,7 +163,7 @@ def many_slots(c: Cluster) -> None:
         ask(c, 1, 2)
 
 
-def unknown_commit(c: Cluster) -> None:
+def unknown_commit(c: MultiPaxosCluster) -> None:
     """Only one node of a read's quorum has voted for a chosen command, and it does not know that it is chosen."""
     lead(c, 1, 2)
     c.propose(1)
@@ -174,7 +174,7 @@ def unknown_commit(c: Cluster) -> None:
         ask(c, reader, other)
 
 
-def read_at_a_former_leader(c: Cluster) -> None:
+def read_at_a_former_leader(c: MultiPaxosCluster) -> None:
     """A leader that is cut off receives a read, after another leader has chosen more commands."""
     lead(c, 1, 2)
     c.propose(1)
@@ -191,7 +191,7 @@ def read_at_a_former_leader(c: Cluster) -> None:
     c.work(1)
 
 
-def answer_from_before_a_restart(c: Cluster) -> None:
+def answer_from_before_a_restart(c: MultiPaxosCluster) -> None:
     """The reply to a read arrives after the reader has restarted, and now waits for another read."""
     lead(c, 1, 2)
     c.read(3)
@@ -205,7 +205,7 @@ def answer_from_before_a_restart(c: Cluster) -> None:
     c.work(3)
 
 
-def ballot_before_a_restart(c: Cluster) -> None:
+def ballot_before_a_restart(c: MultiPaxosCluster) -> None:
     """A leader restarts after it has proposed a command. It must not propose another one in the same ballot."""
     lead(c, 1, 2)
     c.propose(1)
@@ -218,7 +218,7 @@ def ballot_before_a_restart(c: Cluster) -> None:
     ask(c, 1, 2)
 
 
-def state_machine_survives(c: Cluster) -> None:
+def state_machine_survives(c: MultiPaxosCluster) -> None:
     """Nodes restart with the commands that they have applied. One has written a later commit index than it has applied."""
     catching_up(c)
     c.propose(1)
@@ -232,7 +232,7 @@ def state_machine_survives(c: Cluster) -> None:
 
 
 @with_settings(max_open_slots=4)
-def silent_followers(c: Cluster) -> None:
+def silent_followers(c: MultiPaxosCluster) -> None:
     """The leader limits what it accepts."""
     demand_backpressure(c, "max_open_slots")
 
@@ -271,5 +271,5 @@ def draw_settings(random: Random) -> dict[str, Any]:
     }
 
 
-RUNS = Runs(Cluster, MultiPaxos, draw_settings, SCENARIOS, SETTINGS, situations=SITUATIONS, weighted=True)
+RUNS = Runs(MultiPaxosCluster, MultiPaxos, draw_settings, SCENARIOS, SETTINGS, situations=SITUATIONS, weighted=True)
 """How `impl/multi_paxos` is run."""

@@ -4,7 +4,7 @@
 `loading.py` finds the user's function, and `checker.py` checks each event. `cluster.py`, `runs.py` and `situations.py` make the runs.
 """
 
-from conformance.own_raft.cluster import Cluster
+from conformance.own_raft.cluster import Cluster, OwnRaftCluster
 from conformance.own_raft.node import ConnectedNode, Disk, MakeNode, Message, Node
 
-__all__ = ["Cluster", "ConnectedNode", "Disk", "MakeNode", "Message", "Node"]
+__all__ = ["Cluster", "ConnectedNode", "Disk", "MakeNode", "Message", "Node", "OwnRaftCluster"]

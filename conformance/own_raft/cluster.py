@@ -27,7 +27,7 @@ _MOST_EVENTS = 30_000
 """After so many events, it stays undecided whether the cluster is stuck."""
 
 
-class Cluster(cluster.Cluster):
+class OwnRaftCluster(cluster.ScriptedCluster):
     """Nodes n1, n2, ... Messages leave as soon as a node returns them.
 
     Args:
@@ -167,3 +167,7 @@ class Cluster(cluster.Cluster):
                 self._change_connection(n, m.receiver, up=False)
             elif self._is_connected(n, m.receiver) or (self.connected is None and all(other.data != m.data for other in waiting[_BUSY:])):
                 self._send([m])
+
+
+Cluster = OwnRaftCluster
+"""The former name. Runs that earlier releases have printed as Python import it."""

@@ -7,7 +7,7 @@ from random import Random
 from typing import Any
 
 from conformance.making.runs import Runs
-from conformance.own_raft.cluster import Cluster
+from conformance.own_raft.cluster import OwnRaftCluster
 from conformance.own_raft.situations import SITUATIONS
 from model_check.behaviour.explain import shown_place
 from spec.any_raft import AnyRaft
@@ -17,7 +17,7 @@ from spec.language.errors import IonianError
 def runs_of(make_node: str) -> Runs:
     """The runs of the Raft whose nodes a function makes. IonianError if there is no such function, or if its nodes lack something."""
     try:
-        Cluster(1, make_node=make_node)
+        OwnRaftCluster(1, make_node=make_node)
     except (IonianError, SyntaxError):
         raise
     except Exception as error:
@@ -30,4 +30,4 @@ def runs_of(make_node: str) -> Runs:
     def draw_settings(random: Random) -> dict[str, Any]:
         return {"make_node": make_node, **({} if random.random() < 0.5 else {"crashes": False})}
 
-    return Runs(Cluster, AnyRaft, draw_settings, {}, {}, situations=SITUATIONS, guided_runs=0, make_node=make_node, proof="any-raft")
+    return Runs(OwnRaftCluster, AnyRaft, draw_settings, {}, {}, situations=SITUATIONS, guided_runs=0, make_node=make_node, proof="any-raft")

@@ -4,21 +4,21 @@ from __future__ import annotations
 
 from conformance.making import situations
 from conformance.making.situations import elect_among, propose_many, reboot, rest, talk
-from conformance.own_raft.cluster import Cluster
+from conformance.own_raft.cluster import OwnRaftCluster
 
 _MANY = 12
 """More entries than fit into one message of small implementations."""
 _SOME = 4
 
 
-def lead(c: Cluster, leader: int, group: list[int]) -> None:
+def lead(c: OwnRaftCluster, leader: int, group: list[int]) -> None:
     """Time passes for a leader, and a group hears from it."""
     for _ in range(_SOME):
         c.tick(leader)
         talk(c, group, 2)
 
 
-def _depose(c: Cluster, leader: int, group: list[int]) -> None:
+def _depose(c: OwnRaftCluster, leader: int, group: list[int]) -> None:
     """A leader restarts. In a run without crashes, enough others can elect a new one."""
     reboot(c, leader)
     others = [n for n in group if n != leader]
@@ -26,7 +26,7 @@ def _depose(c: Cluster, leader: int, group: list[int]) -> None:
         lead(c, elect_among(c, others), group)
 
 
-def many_refusals_at_once(c: Cluster, leader: int, other: int) -> None:
+def many_refusals_at_once(c: OwnRaftCluster, leader: int, other: int) -> None:
     """A leader is cut off and appends many entries. Later its refusals arrive together, so the next AppendEntries covers only entries before these."""
     majority = rest(c, leader)
     propose_many(c, leader, _MANY)
@@ -53,7 +53,7 @@ def many_refusals_at_once(c: Cluster, leader: int, other: int) -> None:
     c.deliver_all(successor, leader)
 
 
-def acknowledgement_of_replaced_entries(c: Cluster, leader: int, other: int) -> None:
+def acknowledgement_of_replaced_entries(c: OwnRaftCluster, leader: int, other: int) -> None:
     """Another node has acknowledged entries that were then replaced. The answer arrives when the leader leads again. It takes five nodes."""
     propose_many(c, leader, _SOME)
     c.tick(leader)

@@ -9,10 +9,14 @@ from conformance.making import cluster
 from conformance.paxos.checker import Checker
 
 
-class Cluster(cluster.Cluster):
+class PaxosCluster(cluster.ScriptedCluster):
     """Each node is a proposer, an acceptor and a learner."""
 
     protocol = "paxos"
     checker_class = Checker
     has_roles = False
     brisk: ClassVar[Mapping[str, Any]] = {"retry_ticks": 1, "backoff_ticks": 1}
+
+
+Cluster = PaxosCluster
+"""The former name. Runs that earlier releases have printed as Python import it."""

@@ -11,7 +11,7 @@ from typing import Any
 from conformance.judging.progress import World
 from conformance.making.runs import Runs
 from conformance.making.situations import answer, reboot, rest
-from conformance.paxos.cluster import Cluster
+from conformance.paxos.cluster import PaxosCluster
 from impl.simulation.workload import Workload
 from spec.paxos import Paxos
 
@@ -19,7 +19,7 @@ SETTINGS = {"retry_ticks": 1, "backoff_ticks": 1}
 """Proposers with short timeouts."""
 
 
-def ask(c: Cluster, proposer: int, *acceptors: int) -> None:
+def ask(c: PaxosCluster, proposer: int, *acceptors: int) -> None:
     """The proposer's messages reach some acceptors, in the given order, and their replies arrive. Its other messages are lost."""
     c.work(proposer)
     for a in rest(c, *acceptors):
@@ -27,7 +27,7 @@ def ask(c: Cluster, proposer: int, *acceptors: int) -> None:
     answer(c, proposer, *acceptors)
 
 
-def two_votes(c: Cluster) -> None:
+def two_votes(c: PaxosCluster) -> None:
     """A proposer learns of votes for two values, of the earlier vote first."""
     c.propose(1)
     ask(c, 1, 2, 3)
@@ -41,7 +41,7 @@ def two_votes(c: Cluster) -> None:
     ask(c, 1, 1, 3)
 
 
-def ballot_before_a_restart(c: Cluster) -> None:
+def ballot_before_a_restart(c: PaxosCluster) -> None:
     """A proposer restarts after it has proposed a value. It must not propose another one in the same ballot."""
     for _ in range(2):
         c.propose(1)
@@ -52,7 +52,7 @@ def ballot_before_a_restart(c: Cluster) -> None:
             c.cut(1, a)
 
 
-def lost_promises(c: Cluster) -> None:
+def lost_promises(c: PaxosCluster) -> None:
     """The first promises are lost. Then all messages arrive, and a value must be chosen."""
     c.propose(1)
     c.work(1)
@@ -63,7 +63,7 @@ def lost_promises(c: Cluster) -> None:
     c.recover(World())
 
 
-def empty_value(c: Cluster) -> None:
+def empty_value(c: PaxosCluster) -> None:
     """The empty value is chosen. The next proposer must not mistake it for no value."""
     for proposer, value in ((1, b""), (2, b"another")):
         c.propose(proposer, value)
@@ -82,5 +82,5 @@ def draw_settings(random: Random) -> dict[str, Any]:
     return {"retry_ticks": random.choice([1, 2, 5]), "backoff_ticks": random.choice([1, 2, 5])}
 
 
-RUNS = Runs(Cluster, Paxos, draw_settings, SCENARIOS, SETTINGS, Workload("decree"), weighted=True, guided_runs=0, proof="paxos")
+RUNS = Runs(PaxosCluster, Paxos, draw_settings, SCENARIOS, SETTINGS, Workload("decree"), weighted=True, guided_runs=0, proof="paxos")
 """How `impl/paxos` is run. Plain chance finds more here than guided runs (`docs/performance.md`)."""

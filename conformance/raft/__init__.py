@@ -47,6 +47,6 @@ choose (`offers.py`). `asides.py` tells the checker of these, and of refused cal
 `storage_sequences.py`.
 """
 
-from conformance.raft.cluster import Cluster
+from conformance.raft.cluster import Cluster, RaftCluster
 
-__all__ = ["Cluster"]
+__all__ = ["Cluster", "RaftCluster"]

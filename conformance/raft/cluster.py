@@ -21,7 +21,7 @@ from impl.raft import MemoryStorage, ProposalRefused, TraceLines, UsageError, me
 from impl.simulation import cluster as simulation
 
 
-class Cluster(cluster.Cluster):
+class RaftCluster(cluster.ScriptedCluster):
     """Its events, with reads, snapshots, transfers of leadership, changes of members and clocks.
 
     The setting `spares` lets the members change. So many of the last nodes are no members at first.
@@ -35,7 +35,7 @@ class Cluster(cluster.Cluster):
     refusals = (ProposalRefused,)
     brisk: ClassVar[Mapping[str, Any]] = {"election_ticks": 2, "pre_vote": False}
     weights: ClassVar[Mapping[str, float]] = {
-        **cluster.Cluster.weights,
+        **cluster.ScriptedCluster.weights,
         "read": 2,
         "compact": 2,
         "compact_late": 1,
@@ -60,7 +60,7 @@ class Cluster(cluster.Cluster):
         if "spares" in config:
             config["dynamic_members"] = True
         spares = min(config.pop("spares", 0), nodes - 1)  # a shortened run may have fewer nodes
-        simulated = simulation.Cluster(self.protocol, nodes - spares, config, spares=spares)
+        simulated = simulation.SimulatedCluster(self.protocol, nodes - spares, config, spares=spares)
         return simulated.hosts(seed, CommandLog, tracer)
 
     def _handle(self, event: events.Event) -> None:
@@ -307,3 +307,7 @@ def _earlier_state(host: RaftHost, index: int) -> bytes:
     earlier = CommandLog()
     earlier.commands = host.machine.commands[: len(host.machine.commands) - undone]
     return earlier.snapshot()
+
+
+Cluster = RaftCluster
+"""The former name. Runs that earlier releases have printed as Python import it."""

@@ -9,7 +9,7 @@ from conformance.making.duties import DUTIES as OF_LOGS
 from conformance.making.duties import LONG, commands_in, demand, demand_backpressure, settled
 from conformance.making.runs import with_settings
 from conformance.making.situations import pass_time, rest, round_trip, talk, tell
-from conformance.raft.cluster import Cluster
+from conformance.raft.cluster import RaftCluster
 from impl.raft import MemoryStorage, Raft, Snapshot
 from impl.raft.messages import InstallSnapshot
 from model_check.traces.raft_rules import NAMED
@@ -18,12 +18,12 @@ from spec.raft import Node
 MATCH_IS_HIGHEST = "A leader's matchIndex is the highest entry known to be on the follower, and never falls (Raft, Figure 2)."
 
 
-def _commit_index(c: Cluster) -> int:
+def _commit_index(c: RaftCluster) -> int:
     node = c.hosts[1].node
     return 0 if node is None else node.commit_index
 
 
-def demand_commit(c: Cluster, rule: str) -> None:
+def demand_commit(c: RaftCluster, rule: str) -> None:
     """Node 1, the leader, must commit what a majority has acknowledged, at the latest after its next tick."""
     c.tick(1)
     talk(c, [1])
@@ -32,7 +32,7 @@ def demand_commit(c: Cluster, rule: str) -> None:
     demand(c, found >= index, f"n1 has commit_index {found}, but a majority has acknowledged the entries up to {index}", rule)
 
 
-def old_acknowledgement(c: Cluster) -> None:
+def old_acknowledgement(c: RaftCluster) -> None:
     """A follower's acknowledgements arrive in the wrong order. The older one takes nothing back."""
     c.elect(1)
     for _ in range(2):
@@ -46,7 +46,7 @@ def old_acknowledgement(c: Cluster) -> None:
     demand_commit(c, MATCH_IS_HIGHEST)
 
 
-def refusal_after_an_acknowledgement(c: Cluster) -> None:
+def refusal_after_an_acknowledgement(c: RaftCluster) -> None:
     """A follower has acknowledged an entry, and refuses a later one, because the one between was lost. What it has acknowledged still counts."""
     c.elect(1)
     c.propose(1)
@@ -63,7 +63,7 @@ def refusal_after_an_acknowledgement(c: Cluster) -> None:
     demand_commit(c, MATCH_IS_HIGHEST)
 
 
-def own_copy_is_not_written(c: Cluster) -> None:
+def own_copy_is_not_written(c: RaftCluster) -> None:
     """A follower has acknowledged an entry that the leader is still writing."""
     c.elect(1)
     c.propose(1)
@@ -78,7 +78,7 @@ def own_copy_is_not_written(c: Cluster) -> None:
 
 
 @with_settings()
-def leader_without_a_majority(c: Cluster) -> None:
+def leader_without_a_majority(c: RaftCluster) -> None:
     """The leader hears from one node too few."""
     leader, *followers = settled(c)
     pass_time(c, [leader, *followers[: len(followers) // 2 - 1]], LONG)
@@ -87,7 +87,7 @@ def leader_without_a_majority(c: Cluster) -> None:
 
 
 @with_settings()
-def follower_without_a_leader(c: Cluster) -> None:
+def follower_without_a_leader(c: RaftCluster) -> None:
     """A follower does not hear the leader for a long time. All other links work."""
     leader, follower, other = settled(c)
     before = leadership(c)
@@ -105,7 +105,7 @@ def follower_without_a_leader(c: Cluster) -> None:
 
 
 @with_settings()
-def transfer_to_a_node_that_is_behind(c: Cluster) -> None:
+def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
     """The successor lacks an entry, and a client sends one more."""
     leader, follower, other = settled(c)
     c.propose(leader)
@@ -119,7 +119,7 @@ def transfer_to_a_node_that_is_behind(c: Cluster) -> None:
 
 
 @with_settings()
-def slow_transfer(c: Cluster) -> None:
+def slow_transfer(c: RaftCluster) -> None:
     """The successor's snapshot is on its way for a long time."""
     leader, *followers, other = settled(c)
     c.propose(leader)
@@ -134,7 +134,7 @@ def slow_transfer(c: Cluster) -> None:
 
 
 @with_settings(max_uncommitted_bytes=40, max_inflight=2)
-def silent_followers(c: Cluster) -> None:
+def silent_followers(c: RaftCluster) -> None:
     """The leader limits what it accepts, and what it sends. Acknowledgements are lost; after later ones, it has as much room as before."""
     sent = []
     for _ in range(2):
@@ -149,7 +149,7 @@ def silent_followers(c: Cluster) -> None:
 
 
 @with_settings(heartbeat_ticks=2, max_inflight=1)
-def losses_under_load(c: Cluster) -> None:
+def losses_under_load(c: RaftCluster) -> None:
     """A command arrives before each tick. The first AppendEntries are lost, and no others."""
     leader, *_ = settled(c)
     before = leadership(c)
@@ -164,7 +164,7 @@ def losses_under_load(c: Cluster) -> None:
 
 
 @with_settings()
-def snapshot_ahead_of_compaction(c: Cluster) -> None:
+def snapshot_ahead_of_compaction(c: RaftCluster) -> None:
     """A node starts from a storage that still holds the entries which its snapshot covers."""
     host = c.hosts[settled(c)[0]]
     storage, index = host.disk.storage, host.applied_index

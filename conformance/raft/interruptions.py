@@ -9,7 +9,7 @@ from random import Random
 
 from conformance.judging.progress import World, leader_of
 from conformance.making.situations import rest, settle
-from conformance.raft.cluster import Cluster
+from conformance.raft.cluster import RaftCluster
 from conformance.raft.mapping import members_of
 from conformance.raft.operator import draw_members
 
@@ -18,7 +18,7 @@ _ROUNDS = 12
 """Without faults, a change ends within so many rounds of messages."""
 
 
-def interrupt_changes(c: Cluster, random: Random) -> None:
+def interrupt_changes(c: RaftCluster, random: Random) -> None:
     """Ask for some changes, and interrupt each. Raises Stuck if the cluster does not recover."""
     settle(c)
     for _ in range(_CHANGES):
@@ -40,7 +40,7 @@ def interrupt_changes(c: Cluster, random: Random) -> None:
         c.recover(World(down=down, in_flight_lost=True, brief=True, same_members=True))
 
 
-def _reach_next_stage(c: Cluster, leader: int) -> None:
+def _reach_next_stage(c: RaftCluster, leader: int) -> None:
     """All nodes talk, until the leader has written the next configuration. No other node has it."""
     before = c.stage(leader)
     for _ in range(_ROUNDS):

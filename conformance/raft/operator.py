@@ -25,8 +25,8 @@ from impl.host import RaftHost
 from impl.raft import Members
 
 
-class Changeable(driven.Cluster, Protocol):
-    """What the operator needs of `raft.Cluster`."""
+class Changeable(driven.DrivenCluster, Protocol):
+    """What the operator needs of `RaftCluster`."""
 
     @property
     def hosts(self) -> Mapping[int, RaftHost]:

@@ -13,7 +13,7 @@ from random import Random
 from conformance.judging.progress import bare_majority
 from conformance.making.schedules import Action, Player
 from conformance.making.situations import reboot, rest
-from conformance.raft.cluster import Cluster
+from conformance.raft.cluster import RaftCluster
 
 _ELECTIONS = 3
 """A candidate may need one election to learn the term, and one to get past a former leader."""
@@ -26,7 +26,7 @@ _ROOM = 100
 class Rivalry:
     """Makes the events of one such run."""
 
-    def __init__(self, cluster: Cluster, random: Random) -> None:
+    def __init__(self, cluster: RaftCluster, random: Random) -> None:
         self._cluster = cluster
         self._random = random
         self._player = Player(cluster)

@@ -11,7 +11,7 @@ from typing import Any
 from conformance.judging.progress import World
 from conformance.making.runs import Runs, with_settings
 from conformance.making.situations import MOST_TICKS, answer, propose_many, reboot, round_trip, talk, tell
-from conformance.raft.cluster import Cluster
+from conformance.raft.cluster import RaftCluster
 from conformance.raft.duties import DUTIES
 from conformance.raft.interruptions import interrupt_changes
 from conformance.raft.rivalries import Rivalry
@@ -25,7 +25,7 @@ SETTINGS = {"election_ticks": 3, "pre_vote": False, "check_quorum": False}
 """Short election timeouts, and no pre-votes."""
 
 
-def flush(c: Cluster, sender: int, receiver: int) -> None:
+def flush(c: RaftCluster, sender: int, receiver: int) -> None:
     """The sender writes, and all its messages arrive except snapshots."""
     c.work(sender)
     waiting = c.links[sender, receiver]
@@ -33,13 +33,13 @@ def flush(c: Cluster, sender: int, receiver: int) -> None:
         c.deliver(sender, receiver, others[0])
 
 
-def wait(c: Cluster, n: int) -> None:
+def wait(c: RaftCluster, n: int) -> None:
     """Let the node's election timeout pass, whatever its length."""
     for _ in range(2 * SETTINGS["election_ticks"]):
         c.tick(n)
 
 
-def old_snapshot(c: Cluster) -> None:
+def old_snapshot(c: RaftCluster) -> None:
     """A snapshot arrives twice. The second time, its receiver has compacted more than it covers, and holds more than it knows to be committed."""
     c.elect(1)
     snapshot_under_way(c, 1, 3)
@@ -68,7 +68,7 @@ def old_snapshot(c: Cluster) -> None:
     c.calm(3)
 
 
-def read_after_the_round(c: Cluster) -> None:
+def read_after_the_round(c: RaftCluster) -> None:
     """A deposed leader accepts a read while a reply to its last heartbeat is still on the way."""
     c.elect(1)
     c.read(1)
@@ -87,7 +87,7 @@ def read_after_the_round(c: Cluster) -> None:
     c.work(1)
 
 
-def read_in_a_minority(c: Cluster) -> None:
+def read_in_a_minority(c: RaftCluster) -> None:
     """A leader in a minority accepts a read, while the other three nodes have elected a new leader and committed more."""
     c.elect(1)
     c.propose(1)
@@ -99,7 +99,7 @@ def read_in_a_minority(c: Cluster) -> None:
     c.work(1)
 
 
-def replaced_while_written(c: Cluster) -> None:
+def replaced_while_written(c: RaftCluster) -> None:
     """A leader is still writing an entry when its successor replaces the entry."""
     c.elect(1)
     c.propose(1)
@@ -116,7 +116,7 @@ def replaced_while_written(c: Cluster) -> None:
     c.work(1)
 
 
-def snapshot_within_the_log(c: Cluster) -> None:
+def snapshot_within_the_log(c: RaftCluster) -> None:
     """A follower receives a snapshot that ends before its own last entry, and learns that this entry is committed, too."""
     c.elect(1)
     c.calm(2)
@@ -148,7 +148,7 @@ def snapshot_within_the_log(c: Cluster) -> None:
     c.work(3)
 
 
-def answer_of_an_earlier_term(c: Cluster) -> None:
+def answer_of_an_earlier_term(c: RaftCluster) -> None:
     """A deposed leader leads again, and only then receives a follower's reply from its first term."""
     c.elect(1)
     c.propose(1)
@@ -166,14 +166,14 @@ def answer_of_an_earlier_term(c: Cluster) -> None:
     c.work(1)
 
 
-def stand(c: Cluster, n: int, voters: tuple[int, ...]) -> None:
+def stand(c: RaftCluster, n: int, voters: tuple[int, ...]) -> None:
     """Node n stands for election, and only these voters hear of it."""
     wait(c, n)
     round_trip(c, n, *voters)
     c.work(n)
 
 
-def acknowledgement_of_replaced_entries(c: Cluster) -> None:
+def acknowledgement_of_replaced_entries(c: RaftCluster) -> None:
     """Node 1 leads again. Then node 2's reply from its first term arrives, for entries that node 1 no longer has. It must not count for newer ones."""
     c.elect(1)
     c.calm(2)
@@ -192,7 +192,7 @@ def acknowledgement_of_replaced_entries(c: Cluster) -> None:
     c.work(1)
 
 
-def longer_but_older_log(c: Cluster) -> None:
+def longer_but_older_log(c: RaftCluster) -> None:
     """A candidate has more entries than the voter, but the voter's last entry is of a later term."""
     c.elect(1)
     c.propose_batch(1)
@@ -206,7 +206,7 @@ def longer_but_older_log(c: Cluster) -> None:
 
 
 @with_settings(**SETTINGS, max_batch_bytes=1)
-def old_entries_with_a_new_commit_index(c: Cluster) -> None:
+def old_entries_with_a_new_commit_index(c: RaftCluster) -> None:
     """A follower's acknowledgements were lost. The leader sends an entry again that is before the follower's commit index."""
     c.elect(1)
     for arrives in (True, False):
@@ -220,7 +220,7 @@ def old_entries_with_a_new_commit_index(c: Cluster) -> None:
 
 
 @with_settings()
-def longest_log_has_an_old_term(c: Cluster) -> None:
+def longest_log_has_an_old_term(c: RaftCluster) -> None:
     """Only n1 can win, and only a refusal can tell it the present term."""
     c.elect(1)
     terms_ahead_of_the_longest_log(c, 1, 2)
@@ -268,7 +268,7 @@ def draw_features(random: Random, nodes: int) -> dict[str, Any]:
 
 
 RUNS = Runs(
-    Cluster,
+    RaftCluster,
     DeployedRaft,
     draw_settings,
     SCENARIOS,

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from conformance.making.situations import SITUATIONS as OF_LOGS
 from conformance.making.situations import deposed_without_notice, elect_among, reboot, replace_leader, rest, round_trip, talk
-from conformance.raft.cluster import Cluster
+from conformance.raft.cluster import RaftCluster
 from impl.raft.messages import InstallSnapshot
 
 
-def lose_all(c: Cluster, sender: int, receiver: int) -> None:
+def lose_all(c: RaftCluster, sender: int, receiver: int) -> None:
     """All messages of a link are lost. The sender of a snapshot hears of it (duty 8)."""
     for message in list(c.links[sender, receiver]):
         c.lose(sender, receiver)
         c.arrived(message, False)
 
 
-def request_from_before_a_restart(c: Cluster, leader: int, other: int) -> None:
+def request_from_before_a_restart(c: RaftCluster, leader: int, other: int) -> None:
     """A leader restarts and is elected again. Only then its old request for a read is answered. The answer arrives during a new read, when others lead."""
     c.read(leader)
     c.work(leader)
@@ -30,7 +30,7 @@ def request_from_before_a_restart(c: Cluster, leader: int, other: int) -> None:
     c.work(leader)
 
 
-def cut_off_as_it_hands_over(c: Cluster, leader: int, other: int) -> None:
+def cut_off_as_it_hands_over(c: RaftCluster, leader: int, other: int) -> None:
     """A leader is cut off just as it hands over. Its successor commits more, and then a read arrives at the old leader."""
     c.transfer(leader, other)
     c.work(leader)
@@ -41,7 +41,7 @@ def cut_off_as_it_hands_over(c: Cluster, leader: int, other: int) -> None:
     c.work(leader)
 
 
-def hand_over_to_a_node_that_is_down(c: Cluster, leader: int, other: int) -> None:
+def hand_over_to_a_node_that_is_down(c: RaftCluster, leader: int, other: int) -> None:
     """The leader's successor has just crashed."""
     c.crash(other)
     c.transfer(leader, other)
@@ -51,7 +51,7 @@ def hand_over_to_a_node_that_is_down(c: Cluster, leader: int, other: int) -> Non
         talk(c, rest(c, other))
 
 
-def request_to_take_over_is_late(c: Cluster, leader: int, other: int) -> None:
+def request_to_take_over_is_late(c: RaftCluster, leader: int, other: int) -> None:
     """A TimeoutNow arrives after the leader has given up the transfer and committed more."""
     c.transfer(leader, other)
     c.work(leader)
@@ -62,7 +62,7 @@ def request_to_take_over_is_late(c: Cluster, leader: int, other: int) -> None:
     talk(c, list(c.hosts))
 
 
-def snapshot_under_way(c: Cluster, leader: int, other: int) -> None:
+def snapshot_under_way(c: RaftCluster, leader: int, other: int) -> None:
     """The leader has compacted entries that another node lacks. Its snapshot waits on the link."""
     majority = rest(c, other)
     for _ in range(2):
@@ -75,13 +75,13 @@ def snapshot_under_way(c: Cluster, leader: int, other: int) -> None:
         talk(c, [leader, other], 2, waiting=(InstallSnapshot,))
 
 
-def snapshot_is_lost(c: Cluster, leader: int, other: int) -> None:
+def snapshot_is_lost(c: RaftCluster, leader: int, other: int) -> None:
     """A snapshot is lost, and its sender hears of it."""
     snapshot_under_way(c, leader, other)
     lose_all(c, leader, other)
 
 
-def crash_while_a_snapshot_is_written(c: Cluster, leader: int, other: int) -> None:
+def crash_while_a_snapshot_is_written(c: RaftCluster, leader: int, other: int) -> None:
     """A snapshot has arrived, but its receiver crashes while it writes."""
     snapshot_under_way(c, leader, other)
     talk(c, [leader, other], 1)
@@ -89,7 +89,7 @@ def crash_while_a_snapshot_is_written(c: Cluster, leader: int, other: int) -> No
     reboot(c, other, len(c.moves) % 3)
 
 
-def snapshot_of_an_old_leader(c: Cluster, leader: int, other: int) -> None:
+def snapshot_of_an_old_leader(c: RaftCluster, leader: int, other: int) -> None:
     """A snapshot arrives after its sender has crashed and another node leads."""
     snapshot_under_way(c, leader, other)
     c.crash(leader)
@@ -98,7 +98,7 @@ def snapshot_of_an_old_leader(c: Cluster, leader: int, other: int) -> None:
     c.work(other)
 
 
-def snapshots_overtake_a_write(c: Cluster, leader: int, other: int) -> None:
+def snapshots_overtake_a_write(c: RaftCluster, leader: int, other: int) -> None:
     """A node is still writing a snapshot when a later one arrives."""
     snapshot_under_way(c, leader, other)
     c.deliver_all(leader, other)
@@ -113,14 +113,14 @@ def snapshots_overtake_a_write(c: Cluster, leader: int, other: int) -> None:
     talk(c, [other])
 
 
-def snapshot_is_not_available(c: Cluster, leader: int, other: int) -> None:
+def snapshot_is_not_available(c: RaftCluster, leader: int, other: int) -> None:
     """A node needs the leader's snapshot at a moment when the storage cannot provide it."""
     snapshot_is_lost(c, leader, other)
     c.tick(leader)
     c.begin_without_snapshot(leader)
 
 
-def terms_ahead_of_the_longest_log(c: Cluster, leader: int, other: int) -> None:
+def terms_ahead_of_the_longest_log(c: RaftCluster, leader: int, other: int) -> None:
     """The leader alone holds an entry, and restarts. Another node starts elections whose votes are lost. Then only a bare majority stays up."""
     c.propose(leader)
     c.work(leader)

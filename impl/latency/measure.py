@@ -11,7 +11,7 @@ from typing import Any
 from impl.host.events import Event, Propose, Read
 from impl.latency.methods import Method
 from impl.latency.minimum import Deployment
-from impl.simulation.cluster import Cluster
+from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.latency import MILLISECOND, Constant, Exponential, Latency
 from impl.simulation.machines import Request
 from impl.simulation.network import Link, Way
@@ -47,7 +47,7 @@ def _run(deployment: Deployment, method: Method, leader: int, client: int, fsync
     rest = _rest(deployment, fsync)
     clocks = {n + 1: _NEVER for n in range(len(deployment.places)) if n != leader}
     settings = {"lease_ticks": _LEASE_TICKS} if method.leases else {}
-    cluster = Cluster(method.protocol, len(deployment.places), settings, links=links(deployment), disk=Constant(fsync), tick=10 * rest, clocks=clocks)
+    cluster = SimulatedCluster(method.protocol, len(deployment.places), settings, links=links(deployment), disk=Constant(fsync), tick=10 * rest, clocks=clocks)
     watch = Stopwatch(client + 1, method.reads, operations, rest)
     run = Simulation(cluster, Workload(clients=0), seed=seed, observer=watch)
     if method.protocol != "paxos":

@@ -13,7 +13,7 @@ from impl.latency.measure import links
 from impl.latency.minimum import Deployment
 from impl.latency.topology import MICROSECONDS
 from impl.raft import Config, Role
-from impl.simulation.cluster import Cluster
+from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.latency import Constant, Exponential
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import Workload
@@ -57,7 +57,7 @@ def outage(deployment: Deployment, fsync: int, timeout: int, seed: int) -> int:
     """
     nodes = len(deployment.places)
     tick = timeout // Config.election_ticks
-    cluster = Cluster("raft", nodes, links=links(deployment), disk=Constant(fsync), tick=tick)
+    cluster = SimulatedCluster("raft", nodes, links=links(deployment), disk=Constant(fsync), tick=tick)
     moment = timeout // 100
     run = Simulation(cluster, Workload(reads=0, clients=10, think=Exponential(0, moment), timeout=tick, pause=moment), seed=seed)
     while len(_answers(run)) < _ANSWERS or not _leaders(run):

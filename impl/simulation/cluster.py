@@ -23,7 +23,7 @@ PROTOCOLS: Final = ("raft", "multi-paxos", "paxos")
 
 
 @dataclass(frozen=True)
-class Cluster:
+class SimulatedCluster:
     """A cluster with hosts 1..nodes. Times are in microseconds."""
 
     protocol: str = "raft"
@@ -96,3 +96,7 @@ class Cluster:
         if self.protocol == "multi-paxos":
             return MultiPaxosHost(multi_paxos.Config(n, self.ids, **self.settings), random, machine)
         return PaxosHost(paxos.Config(n, self.ids, self.ids, self.ids, **self.settings), random, machine)
+
+
+Cluster = SimulatedCluster
+"""The former name. `refine impl --against` uses it, because every revision has it."""

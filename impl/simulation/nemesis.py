@@ -11,7 +11,7 @@ from dataclasses import replace
 from random import Random
 from typing import Any, Final
 
-from impl.simulation.cluster import Cluster
+from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.faults import ChangeMembers, Compact, Crash, Drift, Fault, OneWay, Partition, SlowDisk, StrandLeader, Transfer, Unreliable
 from impl.simulation.latency import MILLISECOND, SECOND, Exponential
 from impl.simulation.network import Link
@@ -72,13 +72,13 @@ _SETTINGS: Final[dict[str, dict[str, tuple[Any, ...]]]] = {
 }
 
 
-def draw_cluster(seed: int, protocol: str, nodes: int) -> Cluster:
+def draw_cluster(seed: int, protocol: str, nodes: int) -> SimulatedCluster:
     """A cluster with random settings, network, disks and clocks. Raises ValueError if the protocol is unknown."""
     random = Random(f"cluster of {seed}")
     settings = {name: random.choice(values) for name, values in _SETTINGS.get(protocol, {}).items()}
     link = Link(Exponential(random.choice((50, 500)), random.choice((50, 500, 3_000))))
     disk = Exponential(random.choice((20, 200)), random.choice((20, 200, 5_000)))
-    return Cluster(protocol, nodes, settings, link, disk=disk, clocks={n: round(random.uniform(0.95, 1.05), 3) for n in range(1, nodes + 1)})
+    return SimulatedCluster(protocol, nodes, settings, link, disk=disk, clocks={n: round(random.uniform(0.95, 1.05), 3) for n in range(1, nodes + 1)})
 
 
 def draw_faults(seed: int, hosts: tuple[int, ...], duration: int, kinds: Iterable[str] = tuple(KINDS)) -> tuple[Fault, ...]:
@@ -137,7 +137,7 @@ def draw_strandings(seed: int, duration: int) -> tuple[Fault, ...]:
     return tuple(StrandLeader(at, min(at + SECOND, duration)) for at in starts)
 
 
-def with_leases(seed: int, cluster: Cluster) -> Cluster:
+def with_leases(seed: int, cluster: SimulatedCluster) -> SimulatedCluster:
     """A Raft cluster with random leases. Long ones outlast an election, so new leaders must wait."""
     random = Random(f"leases of {seed}")
     lease = {"lease_ticks": random.choice((4, 20, 50)), "max_drift": random.choice((0.05, 0.3))}

@@ -17,7 +17,7 @@ from impl.simulation import faults
 from impl.simulation.changes import Operator
 from impl.simulation.clients import Clients, Handler
 from impl.simulation.clocks import DriftingClock
-from impl.simulation.cluster import Cluster
+from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.faults import Fault, LastingFault
 from impl.simulation.history import Operation
 from impl.simulation.latency import MILLISECOND
@@ -47,7 +47,7 @@ class Simulation:
 
     def __init__(
         self,
-        cluster: Cluster,
+        cluster: SimulatedCluster,
         workload: Workload = Workload(),
         faults: Iterable[Fault] = (),
         seed: int = 0,

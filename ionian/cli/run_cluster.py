@@ -19,7 +19,7 @@ from conformance.judging.views import describe_node
 from impl.raft import TraceLines
 from impl.runtime.testing import real_run
 from impl.runtime.testing.virtual import run as virtual_run
-from impl.simulation.cluster import PROTOCOLS, Cluster
+from impl.simulation.cluster import PROTOCOLS, SimulatedCluster
 from impl.simulation.faults import Fault
 from impl.simulation.history import Operation as ClientOperation
 from impl.simulation.history import to_text
@@ -258,7 +258,7 @@ def _check_raft_options(protocol: str, faults: tuple[str, ...], leases: bool | N
         raise click.UsageError(f"--faults members: {protocol} has fixed members; use raft", context)
 
 
-def _raft_cluster(cluster: Cluster, seed: int, faults: tuple[str, ...], leases: bool | None, drift: int | None) -> Cluster:
+def _raft_cluster(cluster: SimulatedCluster, seed: int, faults: tuple[str, ...], leases: bool | None, drift: int | None) -> SimulatedCluster:
     """Add spare nodes and leases, if they are asked for. By default, seeds take turns."""
     if _MEMBERS in faults and (faults != _KINDS or seed % 2 == 0):
         cluster = replace(cluster, spares=_SPARES)

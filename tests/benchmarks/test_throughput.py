@@ -8,13 +8,13 @@ from functools import partial
 import pytest
 
 from benchmarks import throughput
-from impl.simulation.cluster import PROTOCOLS, Cluster
+from impl.simulation.cluster import PROTOCOLS, SimulatedCluster
 
 
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 @pytest.mark.parametrize("faulty", [True, False])
 def test_a_simulation_has_the_same_events_each_time(protocol, faulty):
-    first, second = (throughput.rates("", partial(throughput.simulate, Cluster(protocol), 1, faulty), 5, 1).replace(",", "").split() for _ in range(2))
+    first, second = (throughput.rates("", partial(throughput.simulate, SimulatedCluster(protocol), 1, faulty), 5, 1).replace(",", "").split() for _ in range(2))
     assert int(first[-2]) == int(second[-2]) > 1_000
     assert int(first[0]) > 0
 

@@ -15,7 +15,7 @@ from conformance import multi_paxos, paxos, raft
 from conformance.campaign import IMPLEMENTATIONS
 from conformance.explaining.shorten import shorten
 from conformance.judging.progress import leader_of
-from conformance.making.cluster import Cluster
+from conformance.making.cluster import ScriptedCluster
 from conformance.making.limits import limits_of, limits_restored
 from conformance.making.outcome import Failure
 
@@ -25,7 +25,7 @@ HOSTS = st.integers(1, 3)
 class ClusterMachine(RuleBasedStateMachine):
     """The events of a cluster of three. The checker follows: each is some steps of the spec, or none."""
 
-    make: ClassVar[type[Cluster]]
+    make: ClassVar[type[ScriptedCluster]]
     choices: ClassVar[dict[str, list[Any]]]
     """Settings, each with the values that make the rare frequent."""
     features: ClassVar[list[dict[str, Any]]] = [{}]
@@ -123,7 +123,7 @@ class LogMachine(ClusterMachine):
 class RaftMachine(LogMachine):
     """And what Raft has besides."""
 
-    make = raft.Cluster
+    make = raft.RaftCluster
     choices: ClassVar = {
         "election_ticks": [2, 3],
         "pre_vote": [False, True],
@@ -196,7 +196,7 @@ class RaftMachine(LogMachine):
 class PaxosMachine(ClusterMachine):
     """Proposers that are impatient."""
 
-    make = paxos.Cluster
+    make = paxos.PaxosCluster
     choices: ClassVar = {"retry_ticks": [1, 3], "backoff_ticks": [1, 3]}
 
     @staticmethod
@@ -211,7 +211,7 @@ class PaxosMachine(ClusterMachine):
 class MultiPaxosMachine(LogMachine):
     """And a host whose patience ends before the others'."""
 
-    make = multi_paxos.Cluster
+    make = multi_paxos.MultiPaxosCluster
     choices: ClassVar = {"election_ticks": [2, 4], "heartbeat_ticks": [1], "max_batch_bytes": [1000, 1], "max_open_slots": [1000, 2]}
 
     @rule(n=HOSTS)

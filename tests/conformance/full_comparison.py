@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from conformance.judging.violation import NO_MESSAGE, Difference
-from conformance.raft import Cluster
+from conformance.raft import RaftCluster
 from conformance.raft.mapping import NodeState
 from model_check.behaviour.run import Run
 from spec.raft import Role
 
 
-def all_differences(cluster: Cluster) -> list[Difference]:
+def all_differences(cluster: RaftCluster) -> list[Difference]:
     """What differs in any variable of any node, and in the messages."""
     comparison, run, checker = cluster.checker.comparison, cluster.checker.run, cluster.checker
     found: list[Difference] = []

@@ -2,7 +2,7 @@
 
 import pytest
 
-from conformance.raft import Cluster
+from conformance.raft import RaftCluster
 from conformance.raft.scenarios import RUNS
 from impl.raft.state import State
 from ionian.report.conformance import text
@@ -36,7 +36,7 @@ def test_a_mistake_is_named_with_its_rule(mutant, sentence):
 
 
 def test_a_vote_that_nobody_granted_is_found_without_a_majority():
-    c = Cluster(5, pre_vote=False)
+    c = RaftCluster(5, pre_vote=False)
     c.stand(1)
     c.hosts[1].node.votes[2] = True
     with pytest.raises(Exception, match="n1 counts a vote of n2 in term 1"):

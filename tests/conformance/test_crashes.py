@@ -9,36 +9,36 @@ import pytest
 
 from conformance.judging.violation import RefinementViolation
 from conformance.making.situations import round_trip
-from conformance.raft import Cluster
+from conformance.raft import RaftCluster
 from impl.raft import Entries, replication
 from impl.raft.messages import InstallSnapshot
 from tests.conformance.planting import Replacement
 
 
-def hears_nobody(c: Cluster, n: int) -> None:
+def hears_nobody(c: RaftCluster, n: int) -> None:
     for _ in range(4):
         c.tick(n)
     assert c.role(n) == "follower"
 
 
-def elected(c: Cluster, n: int, voters: tuple[int, ...]) -> None:
+def elected(c: RaftCluster, n: int, voters: tuple[int, ...]) -> None:
     c.stand(n)
     round_trip(c, n, *voters)
     assert c.role(n) == "leader"
 
 
-def wins_and_steps_down() -> Cluster:
+def wins_and_steps_down() -> RaftCluster:
     """The first vote changes no variable, but the new leader's entries depend on it."""
-    c = Cluster(5, election_ticks=2, pre_vote=False)
+    c = RaftCluster(5, election_ticks=2, pre_vote=False)
     elected(c, 1, (2, 3))
     c.propose_batch(1, 2)
     hears_nobody(c, 1)
     return c
 
 
-def commits_and_changes_members() -> Cluster:
+def commits_and_changes_members() -> RaftCluster:
     """The first acknowledgement changes no variable, but the second change depends on it."""
-    c = Cluster(5, election_ticks=2, pre_vote=False, spares=0)
+    c = RaftCluster(5, election_ticks=2, pre_vote=False, spares=0)
     c.elect(1)
     c.change_members(1, (1, 2, 3, 4))
     for _ in ("the joint configuration", "the new one"):
@@ -48,9 +48,9 @@ def commits_and_changes_members() -> Cluster:
     return c
 
 
-def is_deposed_by_a_vote() -> Cluster:
+def is_deposed_by_a_vote() -> RaftCluster:
     """The disk gets the later term before the entries of the old one."""
-    c = Cluster(3, election_ticks=2, pre_vote=False, check_quorum=False)
+    c = RaftCluster(3, election_ticks=2, pre_vote=False, check_quorum=False)
     c.elect(1)
     c.stand(2)
     c.work(2)
@@ -60,9 +60,9 @@ def is_deposed_by_a_vote() -> Cluster:
     return c
 
 
-def is_deposed_by_entries() -> Cluster:
+def is_deposed_by_entries() -> RaftCluster:
     """The next leader replaces the entries that the old one has not written."""
-    c = Cluster(3, election_ticks=2, pre_vote=False, check_quorum=False)
+    c = RaftCluster(3, election_ticks=2, pre_vote=False, check_quorum=False)
     c.elect(1)
     elected(c, 2, (3,))
     c.work(2)
@@ -89,7 +89,7 @@ READYS = (
 
 @pytest.mark.parametrize("eager", [False, True], ids=["as it is", EAGER.name])
 @pytest.mark.parametrize("prepare", READYS)
-def test_any_part_of_a_write_may_survive(prepare: Callable[[], Cluster], eager: bool):
+def test_any_part_of_a_write_may_survive(prepare: Callable[[], RaftCluster], eager: bool):
     disks = set()
     for surviving in range(4):
         with EAGER.in_place() if eager else nullcontext():
@@ -103,7 +103,7 @@ def test_any_part_of_a_write_may_survive(prepare: Callable[[], Cluster], eager: 
 
 
 @pytest.mark.parametrize("prepare", READYS)
-def test_a_crash_explains_no_entry_that_the_node_never_had(prepare: Callable[[], Cluster]):
+def test_a_crash_explains_no_entry_that_the_node_never_had(prepare: Callable[[], RaftCluster]):
     c = prepare()
     c.begin(1)
     writes = c.hosts[1].disk.unsynced
@@ -125,7 +125,7 @@ def keeps_the_snapshot(handle, node, m):
 
 
 def test_a_snapshot_may_survive_that_changes_no_entry():
-    c = Cluster(3, election_ticks=5, pre_vote=False)
+    c = RaftCluster(3, election_ticks=5, pre_vote=False)
     c.elect(1)
     c.propose(1)
     c.talk((1, 2), 3)

@@ -10,14 +10,14 @@ import pytest
 
 from conformance.campaign import IMPLEMENTATIONS
 from conformance.making.limits import fixed_numbers, limits_of, limits_restored, set_limit
-from conformance.raft.cluster import Cluster
+from conformance.raft.cluster import RaftCluster
 from impl.raft import log
 
 
 def test_a_limit_holds_until_the_end_of_the_run():
     before = log.MAX_BATCH_ENTRIES
     with limits_restored():
-        c = Cluster(1)
+        c = RaftCluster(1)
         c.limit("MAX_BATCH_ENTRIES", 2)
         assert log.MAX_BATCH_ENTRIES == 2
         assert c.moves == [("limit", "MAX_BATCH_ENTRIES", 2)]
@@ -26,7 +26,7 @@ def test_a_limit_holds_until_the_end_of_the_run():
 
 def test_a_limit_that_a_refactor_has_removed_is_skipped():
     with limits_restored():
-        Cluster(1).limit("MAX_OF_SOMETHING_ELSE", 2)
+        RaftCluster(1).limit("MAX_OF_SOMETHING_ELSE", 2)
     assert "MAX_OF_SOMETHING_ELSE" not in limits_of("impl.raft")
 
 

@@ -10,7 +10,7 @@ from conformance.explaining.repeat import Step, renamed
 from conformance.judging.violation import RefinementViolation
 from conformance.making.limits import limits_restored
 from conformance.making.outcome import Outcome
-from conformance.raft import Cluster
+from conformance.raft import RaftCluster
 from conformance.raft.scenarios import RUNS
 from proofs import shipped_proof
 from tests.conformance.planting import Replacement, setting
@@ -90,7 +90,7 @@ def test_a_more_careful_lease_passes(name, factor):
 
 
 def test_the_spec_ends_the_lease_of_a_deposed_leader_before_the_next_commit():
-    c = Cluster(3, lease_ticks=50, pre_vote=False, check_quorum=False)
+    c = RaftCluster(3, lease_ticks=50, pre_vote=False, check_quorum=False)
     c.elect(1)
     c.calm(2)
     c.stand(2)

@@ -67,16 +67,16 @@ ONE_COMMAND = ["phase_1a", "phase_1b", "phase_1b", "phase_1b", "phase_2a", "phas
 
 
 def test_a_calm_run_of_paxos_is_explained_step_by_step():
-    c = paxos.Cluster(nodes=3)
+    c = paxos.PaxosCluster(nodes=3)
     c.propose(1, b"x")
     c.calm(4)
     assert [s.action for s in c.checker.run.steps] == ONE_COMMAND
     assert {h.node.chosen for h in c.hosts.values()} == {b"x"}
 
 
-def led() -> multi_paxos.Cluster:
+def led() -> multi_paxos.MultiPaxosCluster:
     """A cluster of Multi-Paxos that host 1 leads."""
-    c = multi_paxos.Cluster(nodes=3, election_ticks=3)
+    c = multi_paxos.MultiPaxosCluster(nodes=3, election_ticks=3)
     while c.hosts[1].node.role.value == "follower":
         c.tick(1)
     c.calm(4)
@@ -159,7 +159,7 @@ def test_no_mistake_hides_behind_what_is_tolerated(runs, change, monkeypatch):
 
 def test_a_reply_may_leave_after_the_node_has_promised_a_higher_ballot():
     """The spec takes the step where the acceptor could take it last."""
-    c = paxos.Cluster(nodes=3)
+    c = paxos.PaxosCluster(nodes=3)
     c.propose(1)
     c.work(1)
     c.propose(2)
@@ -188,7 +188,7 @@ def test_a_promise_may_report_a_vote_that_the_same_write_replaces(monkeypatch):
 
 
 def test_a_command_comes_from_a_client():
-    c = paxos.Cluster(nodes=3)
+    c = paxos.PaxosCluster(nodes=3)
     c.hosts[1].node.proposer.propose(b"made up")
     with pytest.raises(RefinementViolation, match="n1 proposed b'made up', which no client has sent"):
         c.calm(4)
@@ -204,14 +204,14 @@ def test_the_quorums_are_those_of_the_config(runs):
 
 
 def test_quorums_must_meet():
-    c = multi_paxos.Cluster(nodes=4, quorums=lambda present: len(present) >= 2)
+    c = multi_paxos.MultiPaxosCluster(nodes=4, quorums=lambda present: len(present) >= 2)
     with pytest.raises(RefinementViolation, match=r"\{n1, n2\} and \{n3, n4\} are quorums without a common member"):
         c.tick(1)
 
 
 def test_an_attribute_that_the_checker_reads_is_missing():
     """One message says what is missing, and where the list of all that is read stands."""
-    c = paxos.Cluster(nodes=3)
+    c = paxos.PaxosCluster(nodes=3)
     c.hosts[1].disk.storage.acceptor = SimpleNamespace(max_bal=None)
     c.propose(1)
     with pytest.raises(Unreadable, match=r"^SimpleNamespace has no attribute `max_vote`, which the checker reads\. .* conformance/paxos/mapping\.py lists all"):
@@ -255,6 +255,6 @@ def test_a_mistake_is_told_and_shown_again(monkeypatch):
     assert len(failure.play.moves) < 10
     assert isinstance(failure.play.replay()[0], RefinementViolation)
     code = failure.play.as_code()
-    assert code.startswith("from conformance.paxos import Cluster\n")
+    assert code.startswith("from conformance.paxos import PaxosCluster\n")
     with pytest.raises(RefinementViolation):
         exec(code, {})

@@ -7,12 +7,14 @@ from types import SimpleNamespace
 
 import pytest
 
-from conformance import multi_paxos, paxos, raft
 from conformance.campaign import IMPLEMENTATIONS
 from conformance.explaining.shorten import shorten
 from conformance.judging.progress import Clients, Stuck, World, draw_world
 from conformance.making.chaos import Chaos
 from conformance.making.outcome import Failure
+from conformance.multi_paxos import MultiPaxosCluster
+from conformance.paxos import PaxosCluster
+from conformance.raft import RaftCluster
 from impl.multi_paxos import Node
 from impl.multi_paxos import node as multi_paxos_node
 from impl.paxos.acceptor import Acceptor
@@ -31,7 +33,7 @@ WORLDS = [
 ]
 
 
-@pytest.mark.parametrize("cluster", [raft.Cluster, paxos.Cluster, multi_paxos.Cluster], ids=lambda c: c.protocol)
+@pytest.mark.parametrize("cluster", [RaftCluster, PaxosCluster, MultiPaxosCluster], ids=lambda c: c.protocol)
 @pytest.mark.parametrize("world", WORLDS, ids=repr)
 def test_a_correct_cluster_serves_its_clients(cluster, world):
     c = cluster(nodes=3)
@@ -43,7 +45,7 @@ def test_a_correct_cluster_serves_its_clients(cluster, world):
 @pytest.mark.parametrize("settings", [{"pre_vote": p, "check_quorum": q} for p in (True, False) for q in (True, False)], ids=str)
 def test_raft_serves_its_clients_though_a_follower_does_not_hear_the_leader(settings):
     for seed in range(5):
-        c = raft.Cluster(nodes=3, seed=seed, **settings)
+        c = RaftCluster(nodes=3, seed=seed, **settings)
         c.elect(1)
         c.recover(World(cut=(1, 2)))
 
@@ -69,7 +71,7 @@ def test_a_correct_cluster_recovers_from_every_run(name, nodes, budget):
 @pytest.mark.slow
 def test_a_world_leaves_a_quorum_that_can_talk():
     for seed in range(200):
-        c = raft.Cluster(nodes=1 + seed % 5)
+        c = RaftCluster(nodes=1 + seed % 5)
         world = draw_world(Random(seed), c)
         up = len(c.hosts) - len(world.down)
         assert 2 * up > len(c.hosts)
@@ -138,9 +140,9 @@ def only_the_first_slots_are_applied(monkeypatch):
     monkeypatch.setattr(multi_paxos_node, "_MOST_COMMITTED", 2)
 
 
-def lost_promises() -> paxos.Cluster:
+def lost_promises() -> PaxosCluster:
     """Node 1 has asked for promises, and all are lost."""
-    c = paxos.Cluster(3)
+    c = PaxosCluster(3)
     c.propose(1, b"x")
     c.work(1)
     for a in c.hosts:
@@ -151,12 +153,12 @@ def lost_promises() -> paxos.Cluster:
 
 
 MISTAKES = {
-    own_write_commits_nothing: (lambda: raft.Cluster(3), World(down=(3,), slow_disk=1), r"n2 accepted a read 1,000 ticks ago, but has still not answered it"),
-    transfer_never_ends: (lambda: raft.Cluster(3), World(down=(3,), late=True), r"n\d has refused every command for 1,000 ticks: leadership moves to node 3"),
-    pre_votes_of_other_terms_are_ignored: (lambda: raft.Cluster(3), World(down=(3,)), r"there has been no leader for 1,000 ticks"),
-    only_the_first_batch_is_applied: (lambda: raft.Cluster(3, max_batch_bytes=1), World(), r"but n1, n2 and n3 have still not applied it"),
+    own_write_commits_nothing: (lambda: RaftCluster(3), World(down=(3,), slow_disk=1), r"n2 accepted a read 1,000 ticks ago, but has still not answered it"),
+    transfer_never_ends: (lambda: RaftCluster(3), World(down=(3,), late=True), r"n\d has refused every command for 1,000 ticks: leadership moves to node 3"),
+    pre_votes_of_other_terms_are_ignored: (lambda: RaftCluster(3), World(down=(3,)), r"there has been no leader for 1,000 ticks"),
+    only_the_first_batch_is_applied: (lambda: RaftCluster(3, max_batch_bytes=1), World(), r"but n1, n2 and n3 have still not applied it"),
     a_promise_is_given_once: (lost_promises, World(), r"n1 accepted a command 1,000 ticks ago, but it still does not know the chosen value"),
-    only_the_first_slots_are_applied: (lambda: multi_paxos.Cluster(3), World(), r"but n1, n2 and n3 have still not applied it"),
+    only_the_first_slots_are_applied: (lambda: MultiPaxosCluster(3), World(), r"but n1, n2 and n3 have still not applied it"),
 }
 
 
@@ -199,7 +201,7 @@ def test_the_report_names_the_event_after_which_the_cluster_could_not_recover(mo
 
 def test_the_report_names_what_happened_since_clients_were_served(monkeypatch):
     transfer_never_ends(monkeypatch)
-    c = raft.Cluster(3)
+    c = RaftCluster(3)
     with pytest.raises(Stuck) as caught:
         c.recover(World(down=(3,), late=True))
     report = text(Failure(caught.value, c.play(), 1))
@@ -208,15 +210,15 @@ def test_the_report_names_what_happened_since_clients_were_served(monkeypatch):
     assert "sees n3: replicate, match_index 2, next_index 3, 0 of 256 in flight" in report
 
 
-@pytest.mark.parametrize("protocol", [raft, multi_paxos, paxos])
+@pytest.mark.parametrize("make", [RaftCluster, MultiPaxosCluster, PaxosCluster])
 @pytest.mark.parametrize(("nodes", "world"), [(2, World(cut=(1, 2))), (3, World(down=(3,), cut=(1, 2))), (2, World(down=(1,)))], ids=str)
-def test_no_progress_is_demanded_without_a_quorum(protocol, nodes: int, world: World) -> None:
+def test_no_progress_is_demanded_without_a_quorum(make, nodes: int, world: World) -> None:
     """Else a run that is shortened to fewer nodes fails for this reason, and hides the real one."""
-    protocol.Cluster(nodes=nodes, seed=4).recover(world)
+    make(nodes=nodes, seed=4).recover(world)
 
 
 def test_a_node_may_lag_behind_but_not_apply_other_commands() -> None:
-    c = raft.Cluster(2)
+    c = RaftCluster(2)
     c.hosts[1].machine.commands += [b"a", b"a"]
     c.hosts[2].machine.commands += [b"a"]
     Clients(c)._compare()

@@ -11,7 +11,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 from full_comparison import all_differences
 
 from conformance.judging.checker import Unreadable
-from conformance.raft import Cluster
+from conformance.raft import RaftCluster
 from conformance.raft.mapping import view_of
 from impl.raft import Entries, HardState, Ready, Snapshot
 from impl.raft.messages import AppendReply
@@ -20,7 +20,7 @@ from spec.raft import Role
 
 @pytest.fixture
 def cluster():
-    c = Cluster(3, election_ticks=3, pre_vote=False)
+    c = RaftCluster(3, election_ticks=3, pre_vote=False)
     c.elect(1)
     c.propose(1)
     c.calm(3)

@@ -11,7 +11,7 @@ import pytest
 from conformance.campaign import MIX
 from conformance.judging.violation import RefinementViolation
 from conformance.making.situations import round_trip
-from conformance.raft import Cluster
+from conformance.raft import RaftCluster
 from conformance.raft.mapping import RaftNode
 from conformance.raft.scenarios import RUNS
 from impl.raft import replication
@@ -77,7 +77,7 @@ def test_a_correct_change_passes(name, seeds):
 
 @pytest.mark.parametrize("last", [1, 3], ids=["only committed entries", "further entries"])
 def test_the_first_answer_to_a_new_leader_may_be_the_commit_index(last):
-    c = Cluster(3, election_ticks=2, pre_vote=False, check_quorum=False)
+    c = RaftCluster(3, election_ticks=2, pre_vote=False, check_quorum=False)
     c.elect(1)
     c.propose(1)
     c.calm(4)
@@ -94,7 +94,7 @@ def test_the_first_answer_to_a_new_leader_may_be_the_commit_index(last):
 
 
 def test_a_follower_may_ignore_entries_that_would_replace_as_many():
-    c = Cluster(5, election_ticks=2, pre_vote=False, check_quorum=False)
+    c = RaftCluster(5, election_ticks=2, pre_vote=False, check_quorum=False)
     c.stand(1)
     round_trip(c, 1, 2, 3)
     round_trip(c, 1, 5)
@@ -140,7 +140,7 @@ def test_the_runs_read_only_the_documented_variables(monkeypatch):
 
 def test_a_read_may_be_answered_before_the_commit_index_rises():
     """The leader has the acknowledgement that commits, but steps down before it uses it."""
-    c = Cluster(3, election_ticks=2, pre_vote=False)
+    c = RaftCluster(3, election_ticks=2, pre_vote=False)
     c.stand(1)
     round_trip(c, 1, 2)
     c.read(1)
@@ -157,7 +157,7 @@ def test_a_read_may_be_answered_before_the_commit_index_rises():
 
 @pytest.mark.parametrize("voters", [None, (1, 3)], ids=["same members", "other members"])
 def test_a_lease_may_be_renewed_before_the_commit_index_rises(voters):
-    c = Cluster(3, election_ticks=20, pre_vote=False, lease_ticks=4, max_drift=0, spares=0)
+    c = RaftCluster(3, election_ticks=20, pre_vote=False, lease_ticks=4, max_drift=0, spares=0)
     c.pause(5)
     c.elect(1)
     c.pause(5)
@@ -174,7 +174,7 @@ def test_a_lease_may_be_renewed_before_the_commit_index_rises(voters):
 
 
 def test_a_read_must_not_wait_for_an_entry_that_no_quorum_holds():
-    c = Cluster(3, election_ticks=2, pre_vote=False)
+    c = RaftCluster(3, election_ticks=2, pre_vote=False)
     c.elect(1)
     c.read(1)
     round_trip(c, 1, 2)

@@ -18,7 +18,7 @@ from conformance.judging.progress import Stuck, World
 from conformance.making.chaos import Chaos, Recorder
 from conformance.raft import steps
 from conformance.raft.checker import Checker
-from conformance.raft.cluster import Cluster
+from conformance.raft.cluster import RaftCluster
 from conformance.raft.scenarios import (
     RUNS,
     SCENARIOS,
@@ -31,7 +31,7 @@ from conformance.raft.scenarios import (
 )
 from impl.raft import MessageError
 from impl.raft.messages import VoteReply
-from impl.simulation.cluster import Cluster as SimulatedCluster
+from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.network import Link
 from impl.simulation.simulation import Simulation
 from ionian.report.conformance import text
@@ -74,7 +74,7 @@ def test_an_error_of_a_node_in_the_simulator_is_a_failure_that_can_be_repeated(m
 def test_the_comparison_of_what_changed_misses_nothing():
     for seed in range(6):
         random = Random(f"chaos {seed}")
-        cluster = Cluster(3, seed, **draw_settings(random))
+        cluster = RaftCluster(3, seed, **draw_settings(random))
         chaos = Chaos(cluster, random)
         for number in range(1_000):
             chaos.event()
@@ -89,7 +89,7 @@ def test_one_seed_is_one_run():
 
 def test_a_run_is_a_value_that_happens_again():
     random = Random(3)
-    cluster = Cluster(3, 3, election_ticks=3)
+    cluster = RaftCluster(3, 3, election_ticks=3)
     chaos = Chaos(cluster, random)
     for _ in range(500):
         chaos.event()
@@ -109,21 +109,21 @@ def test_a_simulated_run_is_a_run_of_calls_too():
     simulation.run(300_000)
     moves = recorder.moves()
     assert any(move[0] == "deliver" and move[-1] is True for move in moves)
-    again = Cluster(3, 1)
+    again = RaftCluster(3, 1)
     for name, *arguments in moves:
         getattr(again, name)(*arguments)
     assert again.checker.events == recorder.checker.events
     assert again.checker.run.steps == recorder.checker.run.steps
 
 
-def a_cluster_with_a_leader() -> Cluster:
-    c = Cluster(3, election_ticks=3, pre_vote=False)
+def a_cluster_with_a_leader() -> RaftCluster:
+    c = RaftCluster(3, election_ticks=3, pre_vote=False)
     c.elect(1)
     assert c.hosts[1].node.role.name == "LEADER"
     return c
 
 
-def taken(c: Cluster) -> Counter[str]:
+def taken(c: RaftCluster) -> Counter[str]:
     return Counter(step.action for step in c.checker.run.steps)
 
 
@@ -140,7 +140,7 @@ def test_a_leader_that_crashes_loses_what_it_was_still_writing():
 
 
 def test_a_vote_that_survives_its_crash_was_cast_in_silence():
-    c = Cluster(3, election_ticks=3, pre_vote=False)
+    c = RaftCluster(3, election_ticks=3, pre_vote=False)
     for _ in range(6):
         c.tick(1)
     c.begin(1)
@@ -160,7 +160,7 @@ def test_of_a_call_a_beginning_survives():
     assert c.hosts[2].disk.storage.last_index() == 3
 
 
-def played(scenario, nodes=3) -> Cluster:
+def played(scenario, nodes=3) -> RaftCluster:
     c = RUNS.cluster_for(scenario, nodes)
     scenario(c)
     return c
@@ -240,7 +240,7 @@ def test_together_the_runs_take_every_step_that_the_spec_has():
     found: Counter[str] = Counter()
     for seed in range(300):
         random = Random(f"chaos {seed}")
-        cluster = Cluster(3, seed, **draw_settings(random))
+        cluster = RaftCluster(3, seed, **draw_settings(random))
         chaos = Chaos(cluster, random)
         for _ in range(2_000):
             chaos.event()

@@ -10,7 +10,7 @@ from conformance.judging.progress import Stuck
 from conformance.judging.violation import RefinementViolation
 from conformance.making.limits import limits_restored
 from conformance.making.swarm import varied
-from conformance.raft import Cluster, offers
+from conformance.raft import RaftCluster, offers
 from conformance.raft.rules import answers, flow, leases, options, timers
 from conformance.raft.scenarios import RUNS
 from impl.raft import Config, StorageError
@@ -131,7 +131,7 @@ def test_weights_differ_widely_and_kinds_are_off():
 
 
 def test_a_late_compaction_stores_the_earlier_state():
-    c = Cluster(1)
+    c = RaftCluster(1)
     c.elect(1)
     c.propose_batch(1, 3)
     c.calm(2)
@@ -141,7 +141,7 @@ def test_a_late_compaction_stores_the_earlier_state():
 
 
 def test_a_heartbeat_that_is_due_outlives_the_report_of_a_snapshot():
-    c = Cluster(3, pre_vote=False)
+    c = RaftCluster(3, pre_vote=False)
     c.stand(1)
     c.talk([1, 2], 6)
     c.compact(1)

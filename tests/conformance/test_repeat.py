@@ -15,7 +15,7 @@ from conformance.judging.progress import World
 from conformance.judging.violation import RefinementViolation
 from conformance.making.cluster import Play
 from conformance.making.outcome import Failure
-from conformance.raft.cluster import Cluster
+from conformance.raft.cluster import RaftCluster
 from conformance.raft.scenarios import RUNS
 from impl.raft import replication
 from impl.raft.messages import RequestVote
@@ -23,8 +23,8 @@ from ionian.report.conformance import print_failure
 from tests.conformance.mutants import named
 
 
-def elected() -> Cluster:
-    c = Cluster(3, election_ticks=3, pre_vote=False)
+def elected() -> RaftCluster:
+    c = RaftCluster(3, election_ticks=3, pre_vote=False)
     for _ in range(c.hosts[1].node.timeout):
         c.tick(1)
     c.work(1)
@@ -80,7 +80,7 @@ def test_a_long_run_is_shortened_to_the_events_that_matter(monkeypatch):
             node.commit_to(held[len(held) // 2])
 
     monkeypatch.setattr(replication, "advance_commit", commits_with_half)
-    c = Cluster(4, election_ticks=3, pre_vote=False, max_inflight=7)
+    c = RaftCluster(4, election_ticks=3, pre_vote=False, max_inflight=7)
     with pytest.raises(RefinementViolation) as raised:
         _some_trouble_and_a_command(c)
     shorter = shorten(Failure(raised.value, c.play(), len(c.moves)), RUNS)

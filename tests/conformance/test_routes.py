@@ -11,7 +11,7 @@ from conformance.making.echoes import echo
 from conformance.making.runs import UNDECIDED
 from conformance.making.schedules import Guide
 from conformance.making.situations import pass_time, rest
-from conformance.raft import Cluster
+from conformance.raft import RaftCluster
 from conformance.raft.routes.follow import stored_routes
 from conformance.raft.routes.search import find, searches
 from conformance.raft.scenarios import RUNS
@@ -22,7 +22,7 @@ ROUTES = stored_routes()
 
 
 def follow(name, nodes=3, seed=0):
-    c = Cluster(nodes, seed, max_batch_bytes=1, **ROUTES[name].settings)
+    c = RaftCluster(nodes, seed, max_batch_bytes=1, **ROUTES[name].settings)
     ROUTES[name].follow(c, Random(seed))
     return c
 
@@ -71,7 +71,7 @@ def test_routes_lead_the_code_through_changes_and_leases():
 
 
 def test_messages_of_every_kind_come_back():
-    c, random = Cluster(3, election_ticks=3), Random(0)
+    c, random = RaftCluster(3, election_ticks=3), Random(0)
     chaos = Chaos(c, random, RUNS.situations)
     for situation in RUNS.situations:
         pass_time(c, rest(c), 8)  # a situation needs a leader that the others know
@@ -84,7 +84,7 @@ def test_messages_of_every_kind_come_back():
 
 
 def test_every_kind_of_run_counts_an_undecided_recovery(monkeypatch):
-    monkeypatch.setattr(Cluster, "recover", lambda *_: False)
-    guided = RUNS.guided(Guide(Cluster, 3, Random(0)), 3, bare_majority)
+    monkeypatch.setattr(RaftCluster, "recover", lambda *_: False)
+    guided = RUNS.guided(Guide(RaftCluster, 3, Random(0)), 3, bare_majority)
     for outcome in (guided, RUNS.routed(0, 0, 3), RUNS.featured(0, 0, 3), RUNS.chaos(0, 3, 10)):
         assert outcome.covered[UNDECIDED] == 1

@@ -7,9 +7,9 @@ from conformance.judging.safety import NodeFacts, Safety
 from conformance.judging.violation import RefinementViolation
 from conformance.making.runs import Runs
 from conformance.own_raft import checker as own_checker
-from conformance.own_raft.cluster import Cluster as OwnCluster
+from conformance.own_raft.cluster import OwnRaftCluster
 from conformance.raft.checker import Checker
-from conformance.raft.cluster import Cluster
+from conformance.raft.cluster import RaftCluster
 from impl.raft import Role
 from ionian.cli.main import run
 from model_check.traces.raft_rules import LEADER_IS_COMPLETE, ONE_LEADER
@@ -26,7 +26,7 @@ class Node:
 
 @pytest.mark.parametrize(("later", "rule"), [(0, ONE_LEADER), (1, LEADER_IS_COMPLETE)])
 def test_the_monitor_alone_stops_a_wrong_leader(later, rule, monkeypatch):
-    cluster = Cluster(3)
+    cluster = RaftCluster(3)
     cluster.elect(1)
     cluster.propose(1)
     cluster.talk((1, 2))
@@ -42,7 +42,7 @@ def test_the_monitor_alone_stops_a_wrong_leader(later, rule, monkeypatch):
 def test_the_monitor_alone_stops_a_users_raft(tmp_path, monkeypatch, capsys):
     (path := tmp_path / "usurper.py").write_text(USURPER)
     monkeypatch.setattr(own_checker.Checker, "_take", lambda *_: None)
-    cluster = OwnCluster(2, make_node=f"{path}:Node")
+    cluster = OwnRaftCluster(2, make_node=f"{path}:Node")
     cluster.tick(1)
     with pytest.raises(RefinementViolation):
         cluster.tick(2)
@@ -68,6 +68,6 @@ def test_no_run_is_no_conformance():
 @pytest.mark.parametrize(("is_decided", "status", "said"), [(True, 0, "monitor: all"), (False, 3, "1 run got no verdict")])
 def test_a_run_with_undecided_progress_is_inconclusive(is_decided, status, said, monkeypatch, capsys):
     monkeypatch.setattr(Runs, "run", lambda runs, seed, nodes: runs.chaos(seed, nodes, 20))
-    monkeypatch.setattr(Cluster, "_serves", lambda *_: is_decided)
+    monkeypatch.setattr(RaftCluster, "_serves", lambda *_: is_decided)
     assert run(["refine", "impl", "raft", "--seeds", "1"]) == status
     assert said in capsys.readouterr().out

@@ -9,7 +9,7 @@ import pytest
 from benchmarks import guidance
 from conformance.campaign import IMPLEMENTATIONS
 from conformance.making.schedules import Action, Guide, Player
-from conformance.raft import Cluster
+from conformance.raft import RaftCluster
 from conformance.raft.scenarios import RUNS
 from tests.conformance.mutants import named
 
@@ -26,7 +26,7 @@ def test_the_abstract_state_ignores_the_names_of_nodes(runs):
 
 
 def test_the_way_to_a_rare_state_is_varied_most():
-    guide = Guide(Cluster, 3, Random(0))
+    guide = Guide(RaftCluster, 3, Random(0))
     common, rare = guide.draw(), guide.draw()
     guide.learn(common, ["common"])
     guide.learn(rare, ["common", "common", "rare"])
@@ -36,7 +36,7 @@ def test_the_way_to_a_rare_state_is_varied_most():
 
 
 def test_a_guided_run_finds_a_mistake_and_can_be_repeated():
-    guide = Guide(Cluster, 3, Random(9))
+    guide = Guide(RaftCluster, 3, Random(9))
     with named("a follower does not check prev_log_term").in_place():
         failure = next(filter(None, (RUNS.guided(guide, 3).failure for _ in range(200))))
         assert str(failure.play.replay()[0]) == str(failure.error)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-from conformance import multi_paxos, raft
 from conformance.campaign import IMPLEMENTATIONS, MIX
 from conformance.making.situations import settle
 from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
@@ -12,7 +11,7 @@ from conformance.raft.scenarios import RUNS as RAFT
 
 
 @pytest.mark.parametrize("nodes", [2, 3, 5])
-@pytest.mark.parametrize(("make", "situation"), [(m, s) for m, runs in ((raft.Cluster, RAFT), (multi_paxos.Cluster, MULTI_PAXOS)) for s in runs.situations])
+@pytest.mark.parametrize(("make", "situation"), [(runs.cluster, s) for runs in (RAFT, MULTI_PAXOS) for s in runs.situations])
 def test_a_correct_cluster_copes(make, situation, nodes):
     c = make(nodes, election_ticks=4)
     settle(c)
@@ -22,7 +21,7 @@ def test_a_correct_cluster_copes(make, situation, nodes):
 
 
 def happened(situation):
-    c = raft.Cluster(3, election_ticks=4)
+    c = raft.RaftCluster(3, election_ticks=4)
     settle(c)
     leader = next(n for n in c.hosts if c.role(n) == "leader")
     situation(c, leader, 1 + leader % 3)

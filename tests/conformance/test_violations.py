@@ -15,7 +15,7 @@ import pytest
 from conformance.campaign import IMPLEMENTATIONS, Campaign
 from conformance.explaining.reason import SENTENCES, reason_of
 from conformance.judging.violation import RefinementViolation
-from conformance.raft import Cluster
+from conformance.raft import RaftCluster
 from impl.raft.state import State
 from ionian.cli.main import run
 from ionian.report.conformance import text
@@ -46,7 +46,7 @@ def votes_twice(monkeypatch):
 
 
 def violation(happens) -> RefinementViolation:
-    cluster = Cluster(3, election_ticks=3, pre_vote=False)
+    cluster = RaftCluster(3, election_ticks=3, pre_vote=False)
     with pytest.raises(RefinementViolation) as caught:
         happens(cluster)
     return caught.value
@@ -137,7 +137,7 @@ def test_a_shrunk_run_needs_each_of_its_events(told_too_early):
     campaign.go([0])
     play = campaign.failure.play
     for left_out in range(len(play.moves)):
-        moves, cluster = play.moves[:left_out] + play.moves[left_out + 1 :], Cluster(play.nodes, play.seed, **play.settings)
+        moves, cluster = play.moves[:left_out] + play.moves[left_out + 1 :], RaftCluster(play.nodes, play.seed, **play.settings)
         for name, *arguments in moves:
             getattr(cluster, name)(*arguments)
 

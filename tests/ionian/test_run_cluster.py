@@ -85,7 +85,7 @@ def test_a_bug_that_clients_see(monkeypatch, capsys):
     command = re.fullmatch(r"next: ionian (run raft --seed \d+ --full) \(the run again, with all faults\)", again)[1]
     assert run(command.split()) == 1
     shown = capsys.readouterr().out
-    assert shown.startswith("Cluster(protocol='raft', nodes=3, ")
+    assert shown.startswith("SimulatedCluster(protocol='raft', nodes=3, ")
     assert verdict.partition(" (")[0] in shown
 
 

@@ -1,7 +1,9 @@
 """The commands, options and names of c3b9b4f do their job, and help hides them."""
 
+import importlib
 import io
 import json
+import pkgutil
 import tomllib
 from dataclasses import dataclass
 from pathlib import Path
@@ -150,6 +152,23 @@ def test_a_fault_of_ones_own_takes_effect():
     assert simulation.hosts[1].node is None
     assert simulation.serves_clients(5 * SECOND)
     assert simulation.hosts[1].node is not None
+
+
+@pytest.mark.parametrize(
+    ("module", "present"),
+    [
+        ("conformance.cluster", "ScriptedCluster"),
+        ("conformance.raft", "RaftCluster"),
+        ("conformance.paxos", "PaxosCluster"),
+        ("conformance.multi_paxos", "MultiPaxosCluster"),
+        ("conformance.own_raft", "OwnRaftCluster"),
+        ("impl.simulation.cluster", "SimulatedCluster"),
+    ],
+)
+def test_cluster_is_the_former_name_of_each_kind(module, present):
+    former = pkgutil.resolve_name(f"{module}:Cluster")
+    assert former is pkgutil.resolve_name(f"{module}:{present}")
+    assert former.__name__ == present
 
 
 def test_the_version_is_that_of_the_package(capsys):

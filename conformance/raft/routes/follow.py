@@ -16,7 +16,7 @@ from random import Random
 from typing import NamedTuple
 
 from conformance.making.situations import propose_many, reboot
-from conformance.raft.cluster import Cluster
+from conformance.raft.cluster import RaftCluster
 from impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
 
 FILE = Path(__file__).with_name("routes.json")
@@ -61,7 +61,7 @@ class Route(NamedTuple):
             **({"lease_ticks": _LEASE} if self.leases else {}),
         }
 
-    def follow(self, cluster: Cluster, random: Random) -> None:
+    def follow(self, cluster: RaftCluster, random: Random) -> None:
         """Cause the events that the steps stand for, as far as the nodes go along."""
         driver = _Driver(cluster, self.nodes, random)
         driver.slow_disks = {cue.node for cue in self.cues if cue.action == "lose_unwritten"}
@@ -80,7 +80,7 @@ def stored_routes() -> dict[str, Route]:
 
 
 class _Driver:
-    def __init__(self, cluster: Cluster, nodes: int, random: Random) -> None:
+    def __init__(self, cluster: RaftCluster, nodes: int, random: Random) -> None:
         self.c = cluster
         self._random = random
         self.slow_disks: set[int] = set()

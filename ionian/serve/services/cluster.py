@@ -25,7 +25,7 @@ _NO_REVISION = pb.ResponseHeader()
 """As in etcd, the responses of this service have a header without a revision."""
 
 
-class Cluster:
+class ClusterService:
     """The calls for members. For the JSON gateway, the client URLs are those of the gateways."""
 
     def __init__(self, member: Member, has_peer_tls: bool, *, for_gateway: bool = False) -> None:

@@ -90,9 +90,9 @@ class _Server:
         config = self._config
         member = self._member
         has_tls = config.peers.tls is not None
-        for_rpc = methods(member, self._watchers, cluster.Cluster(member, has_tls))
+        for_rpc = methods(member, self._watchers, cluster.ClusterService(member, has_tls))
         for_json = methods(
-            member, self._watchers, cluster.Cluster(member, has_tls, for_gateway=True)
+            member, self._watchers, cluster.ClusterService(member, has_tls, for_gateway=True)
         )
         for urls, served in ((config.http_urls, for_json), (config.metrics_urls, [])):
             application = gateway.application(member, served, self._metrics)

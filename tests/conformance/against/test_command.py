@@ -75,7 +75,7 @@ def test_a_difference_is_shown_and_fails_only_with_same(repository, tmp_path):
 
     found = repository.ionian(f"{MULTI_PAXOS} --same --full --json {tmp_path / 'result.json'}")
     assert found.status == 1
-    assert "from conformance.multi_paxos import Cluster" in found.text
+    assert "from conformance.multi_paxos import MultiPaxosCluster" in found.text
     result = json.loads((tmp_path / "result.json").read_text())
     assert (result["verdict"], result["against"]["runs"]) == ("differs", "conforms")
     assert result["against"]["behaviour"]["first_difference"]["old"] in found.text

@@ -8,7 +8,7 @@ from conformance.judging.progress import Stuck, World
 from conformance.judging.violation import RefinementViolation
 from conformance.making.runs import UNDECIDED
 from conformance.making.situations import pass_time
-from conformance.own_raft import Cluster
+from conformance.own_raft import OwnRaftCluster
 from conformance.own_raft.runs import runs_of
 from ionian.cli.main import run
 from model_check.behaviour.run import Run
@@ -65,13 +65,13 @@ def test_a_mistake_that_chance_rarely_shows_is_found_in_a_situation(variant: typ
 
 
 def test_a_bare_majority_must_commit() -> None:
-    assert Cluster(3, make_node=reference(NeedsAllCopies)).recover(World())
+    assert OwnRaftCluster(3, make_node=reference(NeedsAllCopies)).recover(World())
     with pytest.raises(Stuck, match="n1 and n2 were up and could talk"):
-        Cluster(3, make_node=reference(NeedsAllCopies)).recover(World(down=(3,)))
+        OwnRaftCluster(3, make_node=reference(NeedsAllCopies)).recover(World(down=(3,)))
 
 
 def test_nodes_that_send_more_and_more_cannot_flood_a_run() -> None:
-    c = Cluster(2, make_node=reference(AnswersEachReplyTwice))
+    c = OwnRaftCluster(2, make_node=reference(AnswersEachReplyTwice))
     pass_time(c, [1, 2], 15)
     assert 10 < max(map(len, c.links.values())) < 100
     assert c.recover()
@@ -109,7 +109,7 @@ def test_the_properties_of_raft_hold_with_what_only_other_rafts_do() -> None:
 
 
 def test_a_vote_that_was_never_stored_is_not_said_to_be_on_the_disk() -> None:
-    c = Cluster(3, make_node=reference(DoesNotSaveItsVote))
+    c = OwnRaftCluster(3, make_node=reference(DoesNotSaveItsVote))
     while c.role(1) == "follower":
         c.tick(1)
     c.crash(1)

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from conformance.judging.describe import describe_message
-from conformance.own_raft import Cluster
+from conformance.own_raft import OwnRaftCluster
 from conformance.own_raft.node import Disk
 from ionian.cli.main import run
 
@@ -87,7 +87,7 @@ heard = []
 
 def test_nodes_that_rely_on_connections_are_told_of_them(tmp_path: Path) -> None:
     (tmp_path / "connected.py").write_text(CONNECTED)
-    c = Cluster(nodes=2, make_node=f"{tmp_path / 'connected.py'}:Node")
+    c = OwnRaftCluster(nodes=2, make_node=f"{tmp_path / 'connected.py'}:Node")
     heard: list[Any] = type(c.hosts[1].own).tick.__globals__["heard"]
     assert heard == [("n1", "+n2"), ("n2", "+n1")]
     heard.clear()
@@ -107,7 +107,7 @@ def test_nodes_that_rely_on_connections_are_told_of_them(tmp_path: Path) -> None
 
 def test_a_cluster_without_crashes(tmp_path: Path) -> None:
     (tmp_path / "plain.py").write_text(PLAIN)
-    c = Cluster(nodes=2, make_node=f"{tmp_path / 'plain.py'}:Node", crashes=False)
+    c = OwnRaftCluster(nodes=2, make_node=f"{tmp_path / 'plain.py'}:Node", crashes=False)
     c.crash(1)
     assert c.hosts[1].node is not None
 
@@ -123,7 +123,7 @@ def test_messages_outside_figure_2_are_told_apart(tmp_path: Path, capsys) -> Non
     text = _with(f"    def tick(self): return {sends}")
     text = text.replace("def receive(self, message): return []", "def receive(self, m): 1 / 0")
     assert "n2 receives other(own='pre-vote') from" in report(tmp_path, text, capsys)
-    c = Cluster(nodes=2, make_node=f"{tmp_path / 'raft.py'}:Node")
+    c = OwnRaftCluster(nodes=2, make_node=f"{tmp_path / 'raft.py'}:Node")
     c.tick(1)
     assert len(describe_message(c.links[1, 2][1])) < 100
 

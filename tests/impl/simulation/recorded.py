@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable
 
-from impl.simulation.cluster import Cluster
+from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.faults import Fault
 from impl.simulation.latency import SECOND
 from impl.simulation.nemesis import draw_cluster, draw_faults
@@ -16,7 +16,7 @@ from impl.simulation.workload import Workload
 class Recorded(Simulation):
     """A run that keeps the records of its events, with their times."""
 
-    def __init__(self, cluster: Cluster, workload: Workload = Workload(), faults: Iterable[Fault] = (), seed: int = 0) -> None:
+    def __init__(self, cluster: SimulatedCluster, workload: Workload = Workload(), faults: Iterable[Fault] = (), seed: int = 0) -> None:
         self.record: list[tuple[int, object]] = []
         super().__init__(cluster, workload, faults, seed, observer=lambda event: self.record.append((self.now, event)))
 

@@ -14,7 +14,7 @@ from impl.raft import reads, replication
 from impl.raft.log import Log
 from impl.raft.messages import AppendReply
 from impl.simulation import paxos_host
-from impl.simulation.cluster import Cluster
+from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.faults import Crash
 from impl.simulation.history import to_text
 from impl.simulation.latency import SECOND, Exponential
@@ -143,7 +143,7 @@ def elections_after_outages(seed: int) -> Simulation:
     outages = range(200_000, 6 * SECOND, 200_000)
     faults = [Crash(at, at + 500, (1, 2, 3)) for at in outages]
     faults += [Crash(at + after, at + after + 500, (3,)) for at in outages for after in range(24_000, 100_000, 8_000)]
-    cluster = Cluster(link=Link(Exponential(500, 5_000)), tick=5_000, settings={"pre_vote": False, "check_quorum": False, "election_ticks": 4})
+    cluster = SimulatedCluster(link=Link(Exponential(500, 5_000)), tick=5_000, settings={"pre_vote": False, "check_quorum": False, "election_ticks": 4})
     run = Simulation(cluster, Workload(think=Exponential(0, 5_000)), faults, seed)
     run.run(6 * SECOND)
     run.settle(SECOND)
@@ -153,7 +153,7 @@ def elections_after_outages(seed: int) -> Simulation:
 def outages_with_slow_disks(protocol: str, seed: int) -> Simulation:
     """All hosts crash while they write."""
     faults = [Crash(at, at + 1_000, (1, 2, 3)) for at in range(SECOND, 8 * SECOND, 400_000)]
-    run = Simulation(Cluster(protocol, disk=Exponential(5_000, 10_000)), Workload(think=Exponential(0, 2_000)), faults, seed)
+    run = Simulation(SimulatedCluster(protocol, disk=Exponential(5_000, 10_000)), Workload(think=Exponential(0, 2_000)), faults, seed)
     run.run(8 * SECOND)
     run.settle(SECOND)
     return run

@@ -14,7 +14,7 @@ import pytest
 
 from impl.raft import MessageError, Role
 from impl.simulation import events
-from impl.simulation.cluster import Cluster
+from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.faults import Compact, Crash, Drift, OneWay, Partition, SlowDisk, Transfer, Unreliable
 from impl.simulation.latency import MILLISECOND, SECOND, Constant
 from impl.simulation.network import Link
@@ -51,7 +51,7 @@ def leader(run: Simulation) -> int:
     return max(leaders, key=lambda host: host.node.current_term).id
 
 
-EXACT = Cluster(link=Link(Constant(1_000)), disk=Constant(300))
+EXACT = SimulatedCluster(link=Link(Constant(1_000)), disk=Constant(300))
 """No jitter: a message takes 1 ms, a write 0.3 ms."""
 
 
@@ -75,7 +75,7 @@ def test_ticks_come_at_their_interval():
 
 
 def test_clocks_may_drift():
-    run = Recorded(Cluster(clocks={2: 1.5}), IDLE, [Drift(SECOND, 2 * SECOND, 3, 0.25)])
+    run = Recorded(SimulatedCluster(clocks={2: 1.5}), IDLE, [Drift(SECOND, 2 * SECOND, 3, 0.25)])
     run.run(3 * SECOND)
     assert [len(run.times(events.Tick, n)) for n in (1, 2, 3)] == [300, 200, pytest.approx(200 + 400, abs=2)]
 
@@ -123,7 +123,7 @@ def test_a_slow_disk_takes_its_time():
 def test_a_write_does_not_stay_slow_when_the_disk_is_fast_again():
     """Two faults together would hold it for 30 s."""
     slow = [SlowDisk(SECOND, 2 * SECOND, 1, factor) for factor in (1_000.0, 100.0)]
-    run = Recorded(Cluster(nodes=1, disk=Constant(300)), Workload(clients=3, reads=0), slow)
+    run = Recorded(SimulatedCluster(nodes=1, disk=Constant(300)), Workload(clients=3, reads=0), slow)
     run.run(3 * SECOND)
     assert next(time for time in run.times(events.FinishWrite, 1) if time > SECOND + 300) == pytest.approx(2 * SECOND, abs=301)
 
@@ -231,7 +231,7 @@ def test_a_client_asks_again_with_the_same_number():
 
 def test_another_workload_meets_the_same_network():
     """Each part draws from a source of its own."""
-    idle, busy = Recorded(Cluster(), IDLE), Recorded(Cluster(), Workload(think=Constant(SECOND)))
+    idle, busy = Recorded(SimulatedCluster(), IDLE), Recorded(SimulatedCluster(), Workload(think=Constant(SECOND)))
     idle.run(SECOND - 1)
     busy.run(SECOND - 1)
     assert idle.record == busy.record
@@ -239,16 +239,16 @@ def test_another_workload_meets_the_same_network():
 
 def test_a_tracer_sees_the_nodes():
     seen = Counter()
-    run = Simulation(Cluster(), tracer=lambda event, node, detail: seen.update([event.name]))
+    run = Simulation(SimulatedCluster(), tracer=lambda event, node, detail: seen.update([event.name]))
     run.run(SECOND)
     assert set(seen) == {"START", "RECEIVE", "DONE", "READY", "PERSISTED"}
     with pytest.raises(ValueError, match="multi-paxos has no trace events"):
-        Simulation(Cluster("multi-paxos"), tracer=lambda *_: None)
+        Simulation(SimulatedCluster("multi-paxos"), tracer=lambda *_: None)
 
 
 def test_an_unknown_protocol_is_refused():
     with pytest.raises(ValueError, match="unknown protocol 'zab'; the protocols are raft, multi-paxos, paxos"):
-        Simulation(Cluster("zab"))
+        Simulation(SimulatedCluster("zab"))
 
 
 def test_a_message_that_no_correct_host_sends_is_noted(monkeypatch):
