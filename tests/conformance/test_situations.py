@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from conformance import raft
 from conformance.campaign import IMPLEMENTATIONS, MIX
 from conformance.making.situations import settle
 from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
