@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from conformance.judging.describe import describe_event
 from conformance.judging.violation import RefinementViolation
-from impl.simulation.events import Event
+from impl.host.events import Event
 from model_check.traces.monitor.logs import Prefix
 from model_check.traces.monitor.rules import Claim, Monitor
 from model_check.traces.reasons import Reason

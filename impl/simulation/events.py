@@ -1,8 +1,3 @@
-"""Another name of `impl.host.events`."""
+"""The former name of `impl.host.events`."""
 
-import sys
-
-from impl.host import events as _module
-from impl.host.events import *  # noqa: F403  # for type checkers
-
-sys.modules[__name__] = _module
+from impl.host.events import *  # noqa: F403  # earlier programs may import any of its names

@@ -1,8 +1,3 @@
-"""Another name of `impl.host.host`."""
+"""The former name of `impl.host.host`."""
 
-import sys
-
-from impl.host import host as _module
-from impl.host.host import *  # noqa: F403  # for type checkers
-
-sys.modules[__name__] = _module
+from impl.host.host import *  # noqa: F403  # earlier programs may import any of its names

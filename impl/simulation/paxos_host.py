@@ -1,8 +1,3 @@
-"""Another name of `impl.host.paxos_host`."""
+"""The former name of `impl.host.paxos_host`."""
 
-import sys
-
-from impl.host import paxos_host as _module
-from impl.host.paxos_host import *  # noqa: F403  # for type checkers
-
-sys.modules[__name__] = _module
+from impl.host.paxos_host import *  # noqa: F403  # earlier programs may import any of its names

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import functools
 import gzip
 import json
@@ -11,7 +10,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any, BinaryIO
+from typing import Any
 
 from spec.language import IonianError
 
@@ -48,21 +47,6 @@ def at_its_place(path: Path) -> Iterator[str]:
         raise InputError("cannot be decompressed: the file is damaged or cut off", name) from None
     except OSError as error:
         raise InputError(f"cannot be read: {error.strerror}", name) from None
-
-
-def numbered_lines(file: BinaryIO) -> Iterator[tuple[int, str, bytes]]:
-    """Each line's number, its text without a byte order mark and outer spaces, and its bytes. For older programs; see `inputs/file.py`."""
-    number = 0
-    while data := file.readline(LONGEST_LINE + 1):
-        number += 1
-        if len(data) > LONGEST_LINE:
-            raise BadLine(number, f"the line is longer than {LONGEST_LINE:,} bytes")
-        try:
-            # Half a character at the end of an incomplete file is allowed.
-            text, _ = codecs.utf_8_decode(data, "strict", data.endswith(b"\n"))
-        except UnicodeDecodeError:
-            raise BadLine(number, "the line is not UTF-8 text") from None
-        yield number, text.removeprefix("\ufeff").strip(), data
 
 
 def quoted(value: object) -> str:

@@ -42,7 +42,6 @@ ENTRIES_FROM_LOG = "AppendEntries carries entries of the leader's log, its term 
 SNAPSHOT_NAMES_ITS_END = "InstallSnapshot carries the leader's term, and the index and term of the snapshot's last entry (Raft, Figure 13)."
 ACKNOWLEDGES_ITS_LOG = "The reply to AppendEntries says whether the log matched, and up to which entry it does (Raft, section 5.3)."
 CHANGE_AFTER_COMMIT = "A leader appends a change of members only after the one before is committed (dissertation, section 4.1)."
-TERM_BEFORE_CHANGE = NAMED["commit before a change"]
 JOINT_CHANGE = NAMED["end the joint configuration first"]
 REPLIES = "A node replies only to a request that it received (Raft, Figure 2)."
 

@@ -22,7 +22,7 @@ from spec.language.environment import Environment
 from spec.language.errors import SpecError, nearest_or
 from spec.language.live.functions import Definition, read_function
 from spec.language.live.marks import KINDS, PROPERTY_KINDS
-from spec.language.live.members import Declaration, Members, refuse_decorator
+from spec.language.live.members import Declaration, Members
 from spec.language.live.reading import Reading
 from spec.language.live.snapshots import Snapshot, is_fixed
 from spec.language.operators import map_form
@@ -221,12 +221,6 @@ def decoration(tree: ast.FunctionDef) -> str:
     return next((name for name in written if name in KINDS), "init" if tree.name == "init" else "")
 
 
-def check_decorators(source: Source, tree: ast.FunctionDef) -> None:
-    """Refuse decorators that are not the language's by their text alone, and more than one."""
-    if len(tree.decorator_list) > bool(decoration(tree)):
-        refuse_decorator(source, tree)
-
-
 def check_signature(source: Source, tree: ast.FunctionDef, method: bool = True) -> None:
     """Refuse parameters that are not plain and positional."""
     given = tree.args
@@ -257,11 +251,6 @@ def _definitions(cls: type, base: type) -> Definitions:
     for variable in (v for v in definitions.variables.values() if v.faults):
         definitions.methods |= {fault.tree.name: fault for fault in add_faults(cls, variable)}
     return definitions
-
-
-def parse_protocol(cls: type, base: type) -> ir.ProtocolIR:
-    """The IR of a protocol class; SpecError with all that the language refuses."""
-    return read_protocol(cls, base).ir
 
 
 def read_protocol(cls: type, base: type) -> Reading:

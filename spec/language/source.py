@@ -96,20 +96,6 @@ class Source:
             raise SpecError(f"{thing.__qualname__} was defined in an interactive session; write the spec in a file")
         return cls(file, vars(module))
 
-    def class_tree(self, name: str) -> ast.ClassDef:
-        """The definition of a top-level class."""
-        for node in module_tree(self.file).body:
-            if isinstance(node, ast.ClassDef) and node.name == name:
-                return node
-        raise SpecError(f"the class {name} is inside a function or another class; move it to the top level of the file", self.file, 1, 1)
-
-    def function_tree(self, function: Callable[..., Any]) -> ast.FunctionDef:
-        """The definition of a top-level function."""
-        for node in module_tree(self.file).body:
-            if isinstance(node, ast.FunctionDef) and node.name == function.__name__:
-                return node
-        raise SpecError(f"the function {function.__name__} is inside a function or a class; move it to the top level of the file", self.file, 1, 1)
-
     def value_of(self, node: ast.expr) -> object:
         """The value of a literal, or of a name with or without dots. None for anything else."""
         if isinstance(node, ast.Attribute):

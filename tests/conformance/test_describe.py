@@ -6,11 +6,11 @@ import pytest
 
 from conformance.judging.describe import comment_on_event, describe_event, describe_fault, describe_message
 from impl import paxos
+from impl.host.events import BeginWrite, Compact, Crash, Deliver, FinishWrite, Propose, ProposeBatch, Read, ReportSnapshot, Restart, Tick, Transfer
 from impl.paxos import Ballot
 from impl.raft import Entries, Snapshot
 from impl.raft.messages import AppendEntries, InstallSnapshot, TimeoutNow, VoteReply
 from impl.simulation import faults
-from impl.simulation.events import BeginWrite, Compact, Crash, Deliver, FinishWrite, Propose, ProposeBatch, Read, ReportSnapshot, Restart, Tick, Transfer
 from impl.simulation.nemesis import KINDS, draw_faults
 
 APPEND = AppendEntries(3, 1, 2, 4, 2, Entries(5, [2, 3], [b"a", b"b"]), 4, 0)

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from conformance.judging.reads import Reads
+from impl.host.events import Deliver, FinishWrite
 from impl.raft import ReadState
-from impl.simulation.events import Deliver, FinishWrite
 
 
 @pytest.mark.parametrize(

@@ -171,6 +171,12 @@ def test_cluster_is_the_former_name_of_each_kind(module, present):
     assert former.__name__ == present
 
 
+@pytest.mark.parametrize("name", ["events", "host", "raft_host", "paxos_host", "multi_paxos_host"])
+def test_the_simulator_has_the_names_of_the_hosts(name):
+    former, present = (vars(importlib.import_module(f"impl.{p}.{name}")) for p in ("simulation", "host"))
+    assert [key for key in present if key[0] != "_" and former.get(key, ...) is not present[key]] == []
+
+
 def test_the_version_is_that_of_the_package(capsys):
     version = tomllib.loads(PROJECT.read_text())["project"]["version"]
     assert run(["--version"]) == 0

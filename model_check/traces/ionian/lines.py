@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple, TypeAlias
@@ -118,15 +117,6 @@ class Line(NamedTuple):
         """The state of a line that has one."""
         assert self.state is not None
         return self.state
-
-
-def is_header(source: str) -> bool:
-    """Whether a line has a `format` field, as every header does. For older programs."""
-    try:
-        found = json.loads(source)
-    except (ValueError, RecursionError):
-        return False
-    return isinstance(found, dict) and "format" in found
 
 
 def read_header(line: int, source: str) -> Header:

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Iterable, Sequence
-from itertools import chain, combinations, product
+from itertools import combinations, product
 
 from model_check.behaviour.run import Run
 from model_check.behaviour.wording import listed
@@ -92,16 +92,3 @@ def forbidden_change(rule: str, name: str, index: int, old: Configuration, new: 
     if old.old_voters:
         return Reason(f"{name} must first end the joint configuration: the next one must have the voters {voters}", JOINT_CHANGE)
     return Reason(f"{name} must begin the joint configuration with the old_voters {voters}", JOINT_CHANGE)
-
-
-def broken_rule(name: str, index: int, old: Configuration, new: Configuration, commit_index: int, commits_own_term: bool) -> Reason | None:
-    """For programs without a run of the spec: the rule that forbids a change; None if the leader may append it."""
-    nodes = {name: Node(i) for i, name in enumerate(dict.fromkeys(chain(*old, *new)))}
-    before, after = (spec.Configuration(*(frozenset(nodes[n] for n in group) for group in c)) for c in (old, new))
-    kept = {
-        "one change at a time": index <= commit_index,
-        "end the joint configuration first": spec.keeps_joint_order(before, after),
-        "a simple change concerns one voter": spec.is_small(before, after),
-        "commit before a change": commits_own_term or not spec.is_single_change(before, after),
-    }
-    return next((forbidden_change(rule, name, index, old, new) for rule in kept if not kept[rule]), None)

@@ -8,12 +8,12 @@ from functools import partial
 import pytest
 
 from impl import multi_paxos, paxos
+from impl.host.host import HostDown
+from impl.host.multi_paxos_host import MultiPaxosHost
+from impl.host.paxos_host import PaxosHost
 from impl.multi_paxos import Ballot, NotLeader, Role, Run
 from impl.paxos import AcceptorState, Proposal, ProposerState
-from impl.simulation.host import HostDown
 from impl.simulation.machines import REGISTER, Reply, Request, Sessions
-from impl.simulation.multi_paxos_host import MultiPaxosHost
-from impl.simulation.paxos_host import PaxosHost
 
 IDS = (1, 2, 3)
 

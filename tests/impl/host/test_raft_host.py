@@ -6,9 +6,9 @@ import random
 
 import pytest
 
+from impl.host.host import HostDown
+from impl.host.raft_host import RaftHost
 from impl.raft import Config, Entries, HardState, NotLeader, Role, Snapshot
-from impl.simulation.host import HostDown
-from impl.simulation.raft_host import RaftHost
 
 
 def hosts(size=3, **settings):

@@ -8,6 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from impl.host.raft_host import RaftHost
 from impl.latency.errors import LatencyError
 from impl.latency.measure import measure
 from impl.latency.methods import METHODS, Method
@@ -17,7 +18,6 @@ from impl.latency.study import Settings, percentile, run_study
 from impl.latency.topology import Topology, find_topology, shipped
 from impl.raft import election
 from impl.raft.state import State
-from impl.simulation.raft_host import RaftHost
 
 MS = 1000
 BY_NAME = {method.name: method for method in METHODS}

@@ -7,19 +7,19 @@ from pathlib import Path
 import pytest
 
 from impl import multi_paxos, paxos, raft
+from impl.host import paxos_host
+from impl.host.multi_paxos_host import MultiPaxosHost
 from impl.multi_paxos import Accepted, ReadState
 from impl.multi_paxos.leadership import Candidacy
 from impl.multi_paxos.reads import QuorumReads
 from impl.raft import reads, replication
 from impl.raft.log import Log
 from impl.raft.messages import AppendReply
-from impl.simulation import paxos_host
 from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.faults import Crash
 from impl.simulation.history import to_text
 from impl.simulation.latency import SECOND, Exponential
 from impl.simulation.machines import Reply, Sessions, decode
-from impl.simulation.multi_paxos_host import MultiPaxosHost
 from impl.simulation.nemesis import draw_cluster, draw_faults
 from impl.simulation.network import Link
 from impl.simulation.simulation import Simulation

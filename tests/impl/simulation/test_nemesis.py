@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from impl.host.host import CommandLog
 from impl.simulation import faults
 from impl.simulation.faults import LastingFault
-from impl.simulation.host import CommandLog
 from impl.simulation.latency import SECOND
 from impl.simulation.nemesis import KINDS, draw_cluster, draw_faults, draw_outage
 

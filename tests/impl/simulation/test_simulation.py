@@ -12,13 +12,13 @@ from pathlib import Path
 
 import pytest
 
+from impl.host import events
+from impl.host.raft_host import RaftHost
 from impl.raft import MessageError, Role
-from impl.simulation import events
 from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.faults import Compact, Crash, Drift, OneWay, Partition, SlowDisk, Transfer, Unreliable
 from impl.simulation.latency import MILLISECOND, SECOND, Constant
 from impl.simulation.network import Link
-from impl.simulation.raft_host import RaftHost
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import Workload
 from tests.impl.simulation.recorded import Recorded, under_faults
