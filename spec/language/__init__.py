@@ -28,11 +28,12 @@ Values are immutable. Records keep their hash, because a message is looked up fa
 
 Also in this folder:
 
-- `values.py`, `protocol.py`, `context.py`, `set_order.py`: what a spec means under CPython.
+- `values/`, `protocol.py`, `context.py`, `set_order.py`: what a spec means under CPython.
 - `choices.py`: the arguments that CPython tries, also for `enabled`.
 - `live/`: finds the text of what Python would run, and compares the IR with the live class.
 - `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
-- `operators.py`, `arithmetic.py`, `expressions.py`: parse symbols such as `in`, symbols such as `+`, and calls such as `max`.
+- `operators.py`: the base of the parser of expressions. `names.py`, `comparisons.py`, `binders.py`,
+  `arithmetic.py` and `expressions.py` add `m.term`, `<`, `for`, `+` and calls such as `max`.
 - `fixed.py`, `fixed_constants.py`, `tables.py`, `maps.py`, `enabling.py`: parse fixed values, maps
   and `enabled`. These become comparisons and helpers, so no engine has a case for them.
 - `types.py`, `annotations.py`: types, and how they are written.

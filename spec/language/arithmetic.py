@@ -10,7 +10,8 @@ from typing import NoReturn
 
 from spec.language import ir
 from spec.language.annotations import type_of_class
-from spec.language.operators import REFERENCE, Operators, in_sum
+from spec.language.binders import Binders
+from spec.language.operators import REFERENCE, in_sum
 from spec.language.source import count
 from spec.language.types import (
     BOOL,
@@ -28,7 +29,7 @@ SET_OPERATORS = {ast.BitOr: "|", ast.BitAnd: "&", ast.Sub: "-"}
 _ARITHMETIC = {ast.Add: "+", ast.Sub: "-", ast.Mult: "*", ast.FloorDiv: "//", ast.Mod: "%"}
 
 
-class Arithmetic(Operators):
+class Arithmetic(Binders):
     """Turns arithmetic into IR."""
 
     def _BinOp(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:

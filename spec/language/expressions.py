@@ -1,4 +1,4 @@
-"""Parses function and method calls in a spec into IR: `max(a, b)`, `all(...)`, `log.append(x)`. `operators.py` parses all other expressions."""
+"""Parses function and method calls in a spec into IR: `max(a, b)`, `all(...)`, `log.append(x)`."""
 
 from __future__ import annotations
 

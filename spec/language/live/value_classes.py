@@ -17,7 +17,13 @@ _OF_ALL = ("eq", "ne", "getattribute")
 _OF_NUMBERS = ("add", "sub", "mul", "floordiv", "mod")
 _OF_ORDERS = ("lt", "le", "gt", "ge", "int", "index", "neg", "iadd", "isub")
 _FIXED_IN_METACLASSES = {"__iter__", "__len__", "__call__"}
-_TRUSTED_MODULES = ("builtins", "enum", "abc", "spec.language.values")
+_TRUSTED_MODULES = (
+    "builtins",
+    "enum",
+    "abc",
+    "spec.language.values.records",
+    "spec.language.values.sorts",
+)
 
 
 def compare_types(types: list[Type], protocol: Place) -> None:

@@ -13,7 +13,7 @@ from model_check.bounded.expressions import Evaluator
 from model_check.bounded.steps import Encoder, Executor
 from model_check.bounded.values import Algebra, Entries, Optional, Slots, Truth, Value
 from spec.language import ir
-from spec.language.operators import Operators
+from spec.language.comparisons import Comparisons
 from tests.model_check.evaluation_order import stored_ascending
 
 
@@ -139,7 +139,7 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "less is unequal": (Algebra, "less", _strict),
     "a difference is a sum": (Evaluator, "_Arithmetic", _sums(Evaluator._Arithmetic)),
     "the tail is the whole": (Evaluator, "_Part", lambda self, e: self.value(e.sequence)),
-    ORDER: (Operators, "_comparison", stored_ascending(Operators._comparison)),
+    ORDER: (Comparisons, "_comparison", stored_ascending(Comparisons._comparison)),
 }
 
 NAMES = tuple(_MUTANTS)

@@ -15,7 +15,7 @@ from model_check.explore.native.expressions import Translator
 from model_check.explore.native.layout import Layout, Slot
 from model_check.explore.native.symmetry import Orbit
 from spec.language import ir
-from spec.language.operators import Operators
+from spec.language.comparisons import Comparisons
 from spec.language.types import SortType
 from tests.model_check.evaluation_order import stored_ascending
 
@@ -163,7 +163,7 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "a failing loop goes on": (Writer, "leave", _goes_on_after_failing),
     "guards stand above empty sets": (actions, "_split", _hoists_over_empty(actions._split)),
     "actions do not see their own writes": (actions.ActionTranslator, "_copy", _reads_the_old_state(actions.ActionTranslator._copy)),
-    ORDER: (Operators, "_comparison", stored_ascending(Operators._comparison)),
+    ORDER: (Comparisons, "_comparison", stored_ascending(Comparisons._comparison)),
     "a sum forgets its filter": (Translator, "_Total", _sums_all(Translator._Total)),
     "one sequence hides the next": (Translator, "_Concat", lambda self, e: self.value(e.left)),
     "difference is union": (Translator, "_SetOperation", _difference_is_union),

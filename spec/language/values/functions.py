@@ -1,0 +1,93 @@
+"""The functions that a spec calls: guards, rules, quorums and rings."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Iterator
+from types import CellType, FunctionType, GeneratorType
+from typing import TypeVar, cast
+
+from spec.language.context import active
+from spec.language.errors import ForbiddenByRule, NotEnabled
+from spec.language.values.containers import sort_key
+from spec.language.values.sorts import Ordered, elements
+
+T = TypeVar("T")
+S = TypeVar("S")
+R = TypeVar("R", bound=Ordered)
+
+
+def next_in_ring(element: R) -> R:
+    """The next element of an ordered sort. After the last one comes the first."""
+    return type(element)((int(element) + 1) % len(type(element)))
+
+
+def previous_in_ring(element: R) -> R:
+    """The previous element of an ordered sort. Before the first one comes the last."""
+    return type(element)((int(element) - 1) % len(type(element)))
+
+
+def require(condition: bool, *, rule: str = "") -> None:
+    """Guard: without it the action is not enabled. A named rule's guard can be switched off."""
+    if not condition and (not rule or in_force(rule)):
+        raise ForbiddenByRule if rule else NotEnabled
+
+
+def in_force(rule: str) -> bool:
+    """Whether the named safety rule holds in this run (`--without RULE` removes it)."""
+    return rule_id(rule) not in active().without
+
+
+@functools.cache
+def rule_id(name: str) -> str:
+    """The form of a rule's name used on the command line: lower case, words joined by hyphens, no other signs."""
+    return "-".join("".join(c for c in name.lower() if c.isalnum() or c in " -").split())
+
+
+def first(candidates: Iterator[T]) -> T | None:
+    """The least of the given elements, None where there is none."""
+    return next(_ascending(candidates), None)
+
+
+def _ascending(candidates: Iterator[T]) -> Iterator[T]:
+    """A generator expression over a set, started again over the sorted members.
+
+    Python visits a set in the order of its hash table. `min` would not do: the condition
+    may have no value for the members after the first match.
+    """
+    if not isinstance(candidates, GeneratorType) or candidates.gi_frame is None:
+        return candidates
+    code, frame = candidates.gi_code, candidates.gi_frame
+    names = frame.f_locals
+    members = names.get(".0")  # CPython's name for the iterator after `in`
+    if members is None or type(members) is _LIST_ITERATOR:
+        return candidates
+    closure = tuple(CellType(names[name]) for name in code.co_freevars)
+    start = FunctionType(code, frame.f_globals, closure=closure)
+    return cast("Iterator[T]", start(iter(sorted(members, key=sort_key))))
+
+
+_LIST_ITERATOR = type(iter([0]))
+
+
+def quorums(sort: type[S]) -> list[frozenset[S]]:
+    """The minimal quorums of a sort."""
+    context = active()
+    members = elements(sort, context.sizes[sort])
+    return [context.set_class(members[i] for i in q) for q in context.quorums[sort](len(members))]
+
+
+def subsets(sort: type[S]) -> list[frozenset[S]]:
+    """All subsets of a sort, in the order of their bit masks."""
+    members = elements(sort, active().sizes[sort])
+    return [active().set_class(m for i, m in enumerate(members) if mask >> i & 1) for mask in range(1 << len(members))]
+
+
+def is_quorum(members: frozenset[S] | set[S], sort: type[S]) -> bool:
+    """Whether a set contains a quorum of the sort."""
+    return any(q <= members for q in quorums(sort))
+
+
+def is_majority(members: frozenset[S] | set[S], of: frozenset[S] | set[S]) -> bool:
+    """Whether more than half of `of` are members. `of` may be part of the state, such as a configuration. The empty set has no majority."""
+    return 2 * len(members & of) > len(of)

@@ -1,0 +1,66 @@
+"""Records: `@record` makes an immutable class that is quick to create and to hash."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Callable
+from typing import Any, ClassVar, TypeVar, cast, dataclass_transform
+
+from spec.language.errors import running_line
+from spec.language.values.containers import show
+
+T = TypeVar("T")
+
+
+class _Record:
+    """What all records share: their hash is computed once. A message is looked up in sets far more often than it is made."""
+
+    # No field has a name of this form.
+    __slots__ = ("__hashed__",)
+    __hashed__: int
+    __values__: ClassVar[Callable[[Any], tuple[Any, ...]]]
+
+    def __hash__(self) -> int:
+        try:
+            return self.__hashed__
+        except AttributeError:
+            found = hash(type(self).__values__(self))
+            object.__setattr__(self, "__hashed__", found)
+            return found
+
+    def __repr__(self) -> str:
+        fields = ", ".join(f"{name}={show(getattr(self, name))}" for name in type(self).__slots__)
+        return f"{type(self).__name__}({fields})"
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), type(self).__values__(self)
+
+
+@dataclass_transform(frozen_default=True)
+def record(cls: type[T]) -> type[T]:
+    """Class decorator: a record of the spec language, immutable, compared by its fields."""
+    body = {name: value for name, value in vars(cls).items() if name not in ("__dict__", "__weakref__")}
+    # Named in the class itself, or a dataclass would put its own, slower one there.
+    body |= {"__hash__": _Record.__hash__, "__qualname__": cls.__qualname__, "__line__": running_line(cls.__module__)}
+    bases = (_Record, *(base for base in cls.__bases__ if base is not object))
+    made: Any = dataclasses.dataclass(frozen=True, slots=True, repr=False, init=False)(type(cls.__name__, bases, body))
+    names = [f.name for f in dataclasses.fields(made)]
+    made.__values__ = eval(f"lambda record: ({''.join(f'record.{name}, ' for name in names)})")
+    made.__new__ = _maker(made, names)
+    return cast("type[T]", made)
+
+
+def _maker(cls: type, names: list[str]) -> Any:
+    """`__new__` of a record: the fields are set on an object of a class that may change, which then becomes a record."""
+    # A frozen dataclass's own `__init__` takes five times as long, and most of a step's time is that of making messages.
+    changeable = type(cls.__name__, (_Record,), {"__slots__": tuple(names)})
+    lines = [
+        f"def __new__({', '.join(['__cls__', *names])}):",
+        "    __made__ = __make__(__changeable__)",
+        *(f"    __made__.{name} = {name}" for name in names),
+        "    __made__.__class__ = __cls__",
+        "    return __made__",
+    ]
+    scope: dict[str, Any] = {"__make__": object.__new__, "__changeable__": changeable}
+    exec("\n".join(lines), scope)
+    return scope["__new__"]

@@ -1,0 +1,114 @@
+"""The elements of unordered and ordered sorts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any, ClassVar, Never, Self, TypeVar
+
+from spec.language.context import active
+from spec.language.errors import LeavesScope
+
+S = TypeVar("S")
+
+
+class _SortMeta(type):
+    """Lets a spec write `for n in Node`: the elements of the sort in the active scope."""
+
+    def __iter__(cls: type[S]) -> Iterator[S]:
+        return iter(elements(cls, active().sizes[cls]))
+
+    def __len__(cls) -> int:
+        return active().sizes[cls] + cls.beyond  # type: ignore[attr-defined,no-any-return]  # both kinds of sorts have it
+
+    def __bool__(cls) -> bool:
+        return True
+
+
+_interned: dict[tuple[type, int], Any] = {}
+
+
+def elements(cls: type[S], size: int) -> list[S]:
+    """All elements of a sort whose scope size is `size`, in their order."""
+    count = size + cls.beyond  # type: ignore[attr-defined]  # both kinds of sorts have it
+    return [cls(number) for number in range(count)]  # type: ignore[call-arg]  # both kinds take their number
+
+
+class Sort(metaclass=_SortMeta):
+    """An unordered sort: elements are interchangeable, compare only with `==`, and print as n1, n2, ...
+
+    A spec derives its own: `class Node(Sort): ...`.
+    """
+
+    __slots__ = ("number",)
+    beyond: ClassVar[int] = 0
+    """So many elements it has more than the scope says."""
+    number: int
+
+    def __new__(cls, number: int) -> Self:
+        """The one element of that number, counted from 0."""
+        key = (cls, number)
+        if key not in _interned:
+            element = super().__new__(cls)
+            element.number = number
+            _interned[key] = element
+        found: Self = _interned[key]
+        return found
+
+    def __reduce__(self) -> tuple[type[Self], tuple[int]]:
+        return (type(self), (self.number,))
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__[0].lower()}{self.number + 1}"
+
+
+class Ordered(int, metaclass=_SortMeta):
+    """An ordered sort of N elements 0..N-1; with `zero=True`, N elements 1..N and a zero below them.
+
+    `x + n` is the element n further on; an action that would step beyond the last one leaves the scope. `x - n` is the element n before it.
+    A plain number on the left gives a plain number: `int(x) + 1` has no bound.
+    """
+
+    beyond: ClassVar[int] = 0
+
+    def __init_subclass__(cls, zero: bool = False) -> None:
+        cls.beyond = 1 if zero else cls.beyond
+
+    @classmethod
+    def greatest(cls) -> int:
+        """Number of the last element in the active scope."""
+        return active().sizes[cls] + cls.beyond - 1
+
+    def __add__(self, other: int) -> Self:
+        number = int(self) + other
+        return type(self)(number) if 0 <= number <= self.greatest() else self._outside(number, f"+ {other}")
+
+    def __sub__(self, other: int) -> Self:
+        number = int(self) - other
+        return type(self)(number) if 0 <= number <= self.greatest() else self._outside(number, f"- {other}")
+
+    def _outside(self, number: int, moved: str) -> Never:
+        """Raise the reason why there is no element with a number, which is so far from this one."""
+        name, last = type(self).__name__, self.greatest()
+        if number > last:
+            raise LeavesScope(f"{name} {int(self)} is the last of its scope" if self == last else f"{name} {int(self)} {moved} lies beyond {last}, the last")
+        raise Undefined(f"{name} 0 has no element before it" if self == 0 else f"{name} {int(self)} {moved} lies before 0")
+
+    def __repr__(self) -> str:
+        return int.__repr__(self)
+
+
+class Position(Ordered):
+    """The ordered sort of positions in sequences: 0 (before the first), 1..N, and N+1 (after the last).
+
+    N, the scope's size, is the length of the longest sequence.
+    """
+
+    beyond: ClassVar[int] = 2
+
+
+class ChannelSlot(Position):
+    """The positions in a channel. The scope says how many messages a channel holds."""
+
+
+class Undefined(Exception):
+    """An expression without a value (a read past the end of a sequence, a field of None): a mistake in the spec."""
