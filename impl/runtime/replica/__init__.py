@@ -10,11 +10,13 @@
 - `calls.py`: lets a command in. `serving.py`: the port for clients.
 - `commands.py`, `reads.py`: the calls that wait. `losses.py`: which commands must be sent again.
 - `changes.py`: members and leadership. `requests.py`: the leader's guard for them.
-- `hearing.py`: which peers count as alive.
-- `compaction.py`: takes and restores snapshots. `transfers.py`: sends and receives them.
-  `turns.py`: which node may take one.
+- `hearing.py`: which peers count as alive. `obstacles.py`: why calls get no answer.
+- `compaction.py`: `SnapshotMachine`, the host's state machine. It takes and restores snapshots,
+  and ignores commands: the driver gives those to the applier, which has the user's object.
+- `transfers.py`: sends and receives snapshots. `turns.py`: which node may take one.
 - `comparison.py`: exchanges digests with the peers. `tally.py`: counts who agrees.
   `verdicts.py`: remembers that this node has differed.
 - `versions.py`: admits commands of a new version of `apply`.
-- `outbox.py`: the messages that leave. `recording.py`: traces.
+- `outbox.py`: the messages that leave. `inbox.py`: arriving frames that are not Raft's.
+- `recording.py`: traces.
 """

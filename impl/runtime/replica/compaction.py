@@ -39,7 +39,7 @@ class _Taken:
 
 @dataclass(frozen=True)
 class Hooks:
-    """What compaction needs of its node."""
+    """What the snapshot machine needs of its node."""
 
     wake: Callable[[], None]
     """It must have `proceed` called."""
@@ -52,8 +52,12 @@ class Hooks:
     confirms: Callable[[int], bool]
 
 
-class Compaction:
-    """The state machine as the host sees it: its snapshots are names."""
+class SnapshotMachine:
+    """The host's state machine, which stands in for the user's object and handles only snapshots.
+
+    The host expects each call to return at once, but the object may be slow and large. So a
+    snapshot is only the name of a file here, and the driver gives the commands to the applier.
+    """
 
     def __init__(
         self, log: Log, applier: Applier, tasks: Tasks, turn: Turn, least: int, hooks: Hooks

@@ -38,10 +38,12 @@ from impl.runtime.network.admission import Admission
 from impl.runtime.network.connection import BadPeer
 from impl.runtime.network.peers import Handlers, Peers
 from impl.runtime.replica.commands import Commands
-from impl.runtime.replica.compaction import Compaction, Hooks
+from impl.runtime.replica.compaction import Hooks, SnapshotMachine
 from impl.runtime.replica.comparison import Comparison
 from impl.runtime.replica.hearing import Hearing
+from impl.runtime.replica.inbox import Inbox
 from impl.runtime.replica.losses import Losses
+from impl.runtime.replica.obstacles import obstacles
 from impl.runtime.replica.outbox import Outbox
 from impl.runtime.replica.reads import Kind, Reads
 from impl.runtime.replica.recording import Recording
@@ -110,7 +112,7 @@ class Driver:
         self._turn = Turn(self._ask_leader)
         self._turns = Turns(settings.election_timeout, self._send_new)
         hooks = Hooks(self.wake, self._restored, self._happen, self._is_awaited, self._confirms)
-        self.compaction = Compaction(
+        self.snapshot_machine = SnapshotMachine(
             self.log, self.applier, self.tasks, self._turn, settings.snapshot_bytes, hooks
         )
         lease = settings.lease
@@ -126,7 +128,7 @@ class Driver:
         self._uptime = system().uptime
         tracer = None if self._recording is None else self._recording.tracer
         random = system().random.randrange
-        self.host = RaftHost(config, random, lambda: self.compaction, tracer, disk=self.log)
+        self.host = RaftHost(config, random, lambda: self.snapshot_machine, tracer, disk=self.log)
         self._handle = self.host.handle if lease is None else self._handle_at_its_time
         assert self.host.node is not None, "a new host is up"
         self.node = self.host.node
@@ -157,13 +159,22 @@ class Driver:
         election_timeout = self.settings.election_timeout
         limits = (self.settings.max_pending, election_timeout)
         self.comparison = Comparison(
-            node, roster.life, sessions, self.peers.send, self.compaction.demand
+            node, roster.life, sessions, self.peers.send, self.snapshot_machine.demand
         )
         self.versions = Versions(node, sessions, self.admission.met, self.peers.problem)
         self.commands = Commands(self.comparison, self.versions, self.id, roster.life, *limits)
         self.reads = Reads(self.applier, self.comparison, roster, *limits)
         self._losses = Losses(node, roster.life, self.commands, self.applier, self._ask_leader)
         self._requests = Requests(node, election_timeout, self._happen, self.hearing.problem)
+        self._inbox = Inbox(
+            node=node,
+            comparison=self.comparison,
+            requests=self._requests,
+            losses=self._losses,
+            turn=self._turn,
+            turns=self._turns,
+            reply=self._send_new,
+        )
 
     # --- Start and end
 
@@ -226,21 +237,7 @@ class Driver:
 
     def obstacle(self) -> str:
         """Why calls may get no answer."""
-        node = self.node
-        if self.id not in node.members.nodes:
-            return f"node {self.id} is not a member: it was removed, or needs add_member"
-        leader = "knows no leader" if node.leader is None else f"has node {node.leader} as leader"
-        facts = [f"node {self.id} {leader}"]
-        for peer in node.members.nodes:
-            if problem := self.hearing.problem(peer):
-                facts.append(f"cannot reach node {peer} ({problem})")
-        if len(facts) < len(node.members.nodes) and not self.peers.is_dialed():
-            facts.append("no peer has dialed it; if its address is new, call move_member")
-        if trouble := self.trouble():
-            facts.append(trouble)
-        if waiting := self.comparison.obstacle():
-            facts.append(waiting)
-        return ", and ".join(facts)
+        return obstacles(self.node, self.hearing, self.peers, self.trouble(), self.comparison)
 
     # --- Events
 
@@ -325,26 +322,11 @@ class Driver:
             self._deliver(message)
             return
         self.wake()
-        node = self.node
-        if isinstance(frame, frames.Report):
-            self.comparison.receive(peer, frame)
-        elif isinstance(frame, frames.Change | frames.HandOver):
-            self._requests.receive(frame)
-        elif isinstance(frame, frames.Inquiry):
-            if node.role is Role.LEADER:
-                receipt = frames.Receipt(frame.number, node.current_term, node.log.last_index)
-                self._send_new(peer, receipt)
-        elif isinstance(frame, frames.Receipt):
-            self._losses.receive(frame)
-        elif isinstance(frame, frames.AskTurn):
-            self._turns.receive(peer, frame)
-        elif isinstance(frame, frames.GiveTurn):
-            self._turn.receive()
-        elif isinstance(frame, frames.LogLost) and peer == node.leader:
+        if isinstance(frame, frames.LogLost) and peer == self.node.leader:
             lost = "lacks entries that this node had acknowledged, as an old copy would"
             self.stop(WrongFolder(f"{self.settings.folder} {lost}; {REPLACE_IT}"))
         else:
-            raise BadPeer(f"unexpected frame {type(frame).__name__}")
+            self._inbox.receive(peer, frame)
 
     def _deliver(self, message: Message) -> None:
         is_behind = self.applier.queued_bytes > _MAX_UNAPPLIED
@@ -414,7 +396,7 @@ class Driver:
             if self._requests.trials:
                 self._requests.proceed()
             if self.host.writing is None:
-                self.compaction.proceed(self.host)
+                self.snapshot_machine.proceed(self.host)
                 self._write()  # first alone: results must not wait for the disk of later commands
                 if self.reads.early is not None:
                     self._notice_catching_up()
@@ -445,7 +427,7 @@ class Driver:
             self.commands.release()
         if self.reads.held:
             self.reads.release()
-        if tally.trusted > trusted and self.compaction.waits:
+        if tally.trusted > trusted and self.snapshot_machine.waits:
             self.wake()
 
     def _write(self) -> None:

@@ -248,24 +248,24 @@ class Replica(Generic[M]):
             ReplicaError: The object's `snapshot` raised the exception in `__cause__`.
         """
         driver, deadline = await self._catch_up(timeout)
-        compaction = driver.compaction
+        snapshots = driver.snapshot_machine
         index = driver.applier.applied_index
-        earlier_failure = compaction.failure
+        earlier_failure = snapshots.failure
 
         def has_ended() -> bool:
-            is_put_off = isinstance(compaction.failure, NoDescriptor)
-            has_failed = compaction.failure not in (None, earlier_failure) and not is_put_off
+            is_put_off = isinstance(snapshots.failure, NoDescriptor)
+            has_failed = snapshots.failure not in (None, earlier_failure) and not is_put_off
             return driver.log.snapshot_index >= index or has_failed
 
-        compaction.demand(index)
+        snapshots.demand(index)
         driver.wake()
         try:
             await changes.until(driver, has_ended, deadline)
         except NotApplied as error:
             raise OutcomeUnknown(f"the snapshot may still be taken; {error}") from error.__cause__
         if driver.log.snapshot_index < index:
-            failed = f"{type(self._machine).__name__}.snapshot() failed: {compaction.failure!r}"
-            raise ReplicaError(failed) from compaction.failure
+            failed = f"{type(self._machine).__name__}.snapshot() failed: {snapshots.failure!r}"
+            raise ReplicaError(failed) from snapshots.failure
         return driver.log.snapshot_index
 
     # --- The cluster

@@ -57,7 +57,7 @@ def status_of(driver: Driver) -> Status:
         role = "learner" if node.id in members else "outsider"
     now = driver.now()
     answered_at = {peer: driver.peers.answered_at(peer) for peer in problems}
-    compacted_at = driver.compaction.compacted_at
+    compacted_at = driver.snapshot_machine.compacted_at
     return Status(
         id=node.id,
         role=role,
@@ -86,6 +86,6 @@ def _error(driver: Driver) -> str:
     problems = [driver.comparison.problem]
     if trouble := driver.trouble():
         problems.append(f"node {driver.id}: {trouble}")
-    if (failure := driver.compaction.failure) is not None:
+    if (failure := driver.snapshot_machine.failure) is not None:
         problems.append(f"node {driver.id}: the last snapshot failed: {described(failure)}")
     return "; ".join(filter(None, problems))

@@ -7,7 +7,7 @@ import pytest
 
 from impl.runtime.disk.files import File
 from impl.runtime.disk.log import Log
-from impl.runtime.replica.compaction import Compaction
+from impl.runtime.replica.compaction import SnapshotMachine
 from impl.runtime.replica.driver import Driver
 from impl.runtime.replica.transfers import Transfers
 from impl.runtime.system.files import Files
@@ -33,7 +33,7 @@ BUGS = {
     ),
     # etcd 12691
     "the log names a snapshot before its file exists": (
-        Compaction._take,
+        SnapshotMachine._take,
         "await in_thread(writing.finish)",
         "self._taken = _Taken(index, name); self._hooks.wake()\n"
         "            while self._log.snapshot_index < index: await asyncio.sleep(0)\n"
@@ -69,7 +69,7 @@ BUGS = {
         "lost",
     ),
     "the old snapshot goes before the log is cut": (
-        Compaction._take,
+        SnapshotMachine._take,
         "self._taken = _Taken(index, name)",
         "snapshots.remove_before(self._log.folder, index); self._taken = _Taken(index, name)",
         lone_node_loses_power,

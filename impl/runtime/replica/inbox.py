@@ -1,0 +1,47 @@
+"""Passes each frame that is not a message of Raft to the part of the node that it is meant for."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from impl.raft import Raft, Role
+from impl.runtime.network import frames
+from impl.runtime.network.connection import BadPeer
+from impl.runtime.replica.comparison import Comparison
+from impl.runtime.replica.losses import Losses
+from impl.runtime.replica.requests import Requests
+from impl.runtime.replica.turns import Turn, Turns
+
+
+@dataclass(frozen=True, kw_only=True)
+class Inbox:
+    """The parts of a node that talk to their counterparts at other nodes."""
+
+    node: Raft
+    comparison: Comparison
+    requests: Requests
+    losses: Losses
+    turn: Turn
+    turns: Turns
+    reply: Callable[[int, frames.Frame], None]
+
+    def receive(self, peer: int, frame: frames.Frame) -> None:
+        """Pass a frame on. Raises BadPeer if no part expects it."""
+        node = self.node
+        if isinstance(frame, frames.Report):
+            self.comparison.receive(peer, frame)
+        elif isinstance(frame, frames.Change | frames.HandOver):
+            self.requests.receive(frame)
+        elif isinstance(frame, frames.Inquiry):
+            if node.role is Role.LEADER:
+                receipt = frames.Receipt(frame.number, node.current_term, node.log.last_index)
+                self.reply(peer, receipt)
+        elif isinstance(frame, frames.Receipt):
+            self.losses.receive(frame)
+        elif isinstance(frame, frames.AskTurn):
+            self.turns.receive(peer, frame)
+        elif isinstance(frame, frames.GiveTurn):
+            self.turn.receive()
+        else:
+            raise BadPeer(f"unexpected frame {type(frame).__name__}")
