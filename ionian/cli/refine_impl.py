@@ -93,13 +93,8 @@ def refine_impl(
 
     Exit status: 0 conforms, 1 diverges, refuted or differs, 2 usage error, 3 interrupted or inconclusive.
     """  # noqa: D301  # \b is for click
-    context = click.get_current_context()
-    if seed is not None and context.get_parameter_source("seeds") is ParameterSource.COMMANDLINE:
-        raise click.UsageError(f"--seed {seed} uses one seed, --seeds {seeds} uses {number(seeds)}; give only one of them", context)
-    if same and against is None:
-        raise click.UsageError("--same compares with a revision; add one, as in --against HEAD", context)
-    context.call_on_close(partial(gc.set_threshold, *gc.get_threshold()))
-    gc.set_threshold(100_000)  # with Python's default, a sixth of the time goes into the search for garbage
+    _check_options(against, same, seeds, seed)
+    _collect_garbage_rarely()
     campaign = Campaign(find_implementation(name), nodes)
     chosen = range(seeds) if seed is None else [seed]
     refactor = None
@@ -123,6 +118,21 @@ def refine_impl(
     if stats:
         _print_counts(out, campaign)
     return EXIT_STATUS[result.verdict]
+
+
+def _check_options(against: str | None, same: bool, seeds: int, seed: int | None) -> None:
+    """Refuse options that do not go together."""
+    context = click.get_current_context()
+    if seed is not None and context.get_parameter_source("seeds") is ParameterSource.COMMANDLINE:
+        raise click.UsageError(f"--seed {seed} uses one seed, --seeds {seeds} uses {number(seeds)}; give only one of them", context)
+    if same and against is None:
+        raise click.UsageError("--same compares with a revision; add one, as in --against HEAD", context)
+
+
+def _collect_garbage_rarely() -> None:
+    """Until the command ends. With Python's default, the collector takes a sixth of the time."""
+    click.get_current_context().call_on_close(partial(gc.set_threshold, *gc.get_threshold()))
+    gc.set_threshold(100_000)
 
 
 def _progress(seeds: int, now: Campaign) -> Text:

@@ -377,6 +377,41 @@ def built_in_method(method: Any) -> Callable[..., Any] | None:
     return None
 
 
+_PLAIN_MODELS: list[tuple[object, Callable[..., Any]]] = [
+    (len, _len),
+    (type, _type),
+    (isinstance, _isinstance),
+    (bool, lambda value=False: truth(value)),
+    (int, _int),
+    (abs, lambda value: abs(resolve(value))),
+    (str, _text(str)),
+    (repr, _text(repr)),
+    (bytes, _natively(bytes)),
+    (range, _range),
+    (sum, _sum),
+    (any, _any),
+    (all, _all),
+    (iter, _as_stream),
+    (next, _next),
+    (zip, _zip),
+    (enumerate, _enumerate),
+    (reversed, _reversed),
+    (tuple, lambda values=(): tuple(item for item in resolve(values))),
+    (list, lambda values=(): List(content_of(values))),
+    (set, lambda values=(): Set(members_of(values))),
+    (frozenset, lambda values=(): FrozenSet(members_of(values))),
+    (dict, _dict),
+    (getattr, _getattr),
+    (hasattr, lambda thing, name: _getattr(thing, name, _getattr) is not _getattr),
+    (setattr, _setattr),
+    (object.__setattr__, _set_frozen),
+    (super, super),
+    (operator.countOf, _count),
+    (itertools.accumulate, _accumulate),
+]
+"""The built-in functions that take no function as an argument, each with its model."""
+
+
 def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
     """The model of each built-in function, by its id. `callee` models the functions given to it."""
 
@@ -396,45 +431,16 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
         return Stream(_zip(first, *more), lambda xs: model(*xs)) if more else Stream(first, model)
 
     found: list[tuple[object, Callable[..., Any]]] = [
-        (len, _len),
-        (type, _type),
-        (isinstance, _isinstance),
-        (bool, lambda value=False: truth(value)),
-        (int, _int),
-        (abs, lambda value: abs(resolve(value))),
-        (str, _text(str)),
-        (repr, _text(repr)),
-        (bytes, _natively(bytes)),
-        (range, _range),
+        *_PLAIN_MODELS,
         (min, with_key(_extreme(min, least))),
         (max, with_key(_extreme(max, greatest))),
         (sorted, with_key(sorted_list)),
-        (sum, _sum),
-        (any, _any),
-        (all, _all),
-        (iter, _as_stream),
-        (next, _next),
         (map, map_),
         (
             filter,
             lambda keep, values: Stream(values, None, truth if keep is None else callee(keep)),
         ),
-        (zip, _zip),
-        (enumerate, _enumerate),
-        (reversed, _reversed),
-        (tuple, lambda values=(): tuple(item for item in resolve(values))),
-        (list, lambda values=(): List(content_of(values))),
-        (set, lambda values=(): Set(members_of(values))),
-        (frozenset, lambda values=(): FrozenSet(members_of(values))),
-        (dict, _dict),
-        (getattr, _getattr),
-        (hasattr, lambda thing, name: _getattr(thing, name, _getattr) is not _getattr),
-        (setattr, _setattr),
-        (object.__setattr__, _set_frozen),
-        (super, super),
         (dataclasses.replace, replace),
-        (operator.countOf, _count),
-        (itertools.accumulate, _accumulate),
         (bisect.bisect_left, with_key(_bisect(bisect.bisect_left))),
         (bisect.bisect_right, with_key(_bisect(bisect.bisect_right))),
     ]
