@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import time
-from contextlib import suppress
 
 from ionian.report.check import console
-from model_check.behaviour.deadline import TimeIsUpError, deadline
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS
@@ -20,23 +18,11 @@ def suggest_lemmas(
     """Search, print the result, and return the exit status."""
     # A plain proof does not wait for these.
     from ionian.report.inference import print_inference  # noqa: PLC0415  # slow to load
-    from ionian.report.proof import print_suggestion  # noqa: PLC0415  # slow to load
-    from model_check.infer.inference import MAX_SECONDS, infer, is_searchable  # noqa: PLC0415  # slow to load
-    from model_check.prove.houdini import suggest  # noqa: PLC0415  # slow to load
+    from model_check.infer.inference import MAX_SECONDS, infer  # noqa: PLC0415  # slow to load
 
     end = time.monotonic() + (max_time or MAX_SECONDS)
     protocol = find_proof(spec)
     guesses = None if candidates is None else find_protocol(candidates)
-    can_search = is_searchable(protocol)
-    if guesses is not None or not can_search:
-        suggestion = None
-        trying = live_line(console(stderr=True), "trying the candidates")
-        # If the time is up, the search below says so.
-        with trying, suppress(TimeIsUpError), deadline(end - time.monotonic()):
-            suggestion = suggest(protocol, guesses, limits=limits)
-        if suggestion is not None and (suggestion.verdict != "not_proved" or not can_search):
-            print_suggestion(console(), suggestion)
-            return EXIT_STATUS[suggestion.verdict]
     with live_line(console(stderr=True), "looking for lemmas") as show:
         seconds = end - time.monotonic()
         found = infer(protocol, guesses, limits=limits, max_seconds=seconds, progress=show)

@@ -3,6 +3,7 @@
 - `options.py`: former options of present commands.
 - `graph.py`, `proof_files.py`, `dot.py`: `ionian graph`, and further files of `ionian prove`.
 - `json_keys.py`: former keys in the files of `--json`.
+- `suggestion.py`: `suggest` of `model_check.prove.houdini`.
 - `latency.py`: the names that `impl.latency` exported.
 
 `model_check` and `impl.latency` look their former names up in `ionian` when a program asks for one.

@@ -39,9 +39,10 @@ def print_inference(out: Console, found: Inference, stats: bool = False) -> None
 
 
 def _print_draft(out: Console, draft: Draft, complete: bool) -> None:
+    _print_guesses(out, draft, complete)
+    if complete and not draft.body and not draft.kept:
+        put(out, "The proof needs no further lemma.", 0)
     if not draft.body:
-        if complete:
-            put(out, "The proof needs no further lemma.", 0)
         return
     what = "completes the proof" if complete else "is proved, but is not enough"
     put(out, f"This {what}. Paste it into {draft.spec.__name__} or a subclass:", 0)
@@ -49,6 +50,15 @@ def _print_draft(out: Console, draft: Draft, complete: bool) -> None:
     out.print(Text(draft.body), soft_wrap=True)
     _print_imports(out, draft)
     out.print()
+
+
+def _print_guesses(out: Console, draft: Draft, complete: bool) -> None:
+    """Say which of the user's guesses stay in their class."""
+    name = draft.spec.__name__
+    if draft.kept:
+        put(out, f"Keep these candidates in {name}: {', '.join(draft.kept)}", 0)
+    if draft.dropped and complete:  # else a further lemma may still make them useful
+        put(out, f"Remove these from {name}: {', '.join(sorted(draft.dropped))}", 0)
 
 
 def _print_imports(out: Console, draft: Draft) -> None:

@@ -16,7 +16,6 @@ from model_check.explore.cross_check import Refutation
 from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
 from model_check.prove.finite_models import SmallStep
-from model_check.prove.houdini import Suggestion
 from model_check.prove.ledger import solver_version
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
 from model_check.prove.proof import Proof, scope_of
@@ -212,29 +211,3 @@ def _print_stats(out: Console, proof: Proof) -> None:
     slowest = sorted((f for f in proof.outcomes if f.result != "not tried"), key=lambda f: -f.seconds)[:_SLOWEST]
     if slowest:
         put(out, "slowest: " + ", ".join(f"{f.obligation.action}/{f.obligation.lemma} {duration(f.seconds)}" for f in slowest), 0)
-
-
-def print_suggestion(out: Console, found: Suggestion) -> None:
-    """Print the lemmas found for a proof, or the obligations that stay open without further lemmas."""
-    if found.cross_check.refutation is not None:
-        print_refutation(out, found.cross_check.refutation)
-        print_verdict(out, found.verdict, refuted(found.cross_check.refutation))
-        return
-    if found.objection:
-        print_verdict(out, found.verdict, meaning("", found.caveats))
-        return
-    extent = f"all {number(found.states)} states" if found.all_states else f"{number(found.states)} states"
-    tried = (
-        f"{number(found.offered)} candidates: {number(found.true_there)} are true in {extent} of {found.scope_text}, {number(found.inductive)} are inductive"
-    )
-    if found.complete and not found.open_before:
-        result = "The proof needs no further lemma."
-    elif found.complete:
-        result = "These lemmas complete the proof:"
-    else:
-        result = f"These lemmas are not enough: {', '.join(found.open_after)} stays open. Offer more with --candidates FILE."
-    for line in (tried, result, *(f"    {text}" for text in found.suggested.values())):
-        out.print(Text(line), soft_wrap=True)
-    print_cross_check(out, found.cross_check)
-    for line in (*routine_lines(found.caveats), *(str(c) for c in found.caveats if not c.routine)):
-        put(out, line, 0)

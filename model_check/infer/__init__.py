@@ -1,5 +1,8 @@
 """Finds the lemmas of a proof: `prove --suggest`.
 
+If the user offers guesses, or the spec's sets are too large for the search, a first stage chooses
+among the guesses and simple templates. If that gives no proof, the guesses join the search.
+
 The search works in a few small scopes, where every question has a quick answer:
 
 1. Random walks sample reachable states. A lemma must be true in all of them.
@@ -19,6 +22,7 @@ the clock.
 - `confirming.py`: the prover's part.
 - `refuting.py`: a short run, if the spec is wrong.
 - `lemmas.py`: the text to paste.
+- `candidates/`: the first stage.
 - `search/`: steps 2 to 4.
 - `scopes/`: states, samples and counterexamples of one scope.
 - `language/`: predicates and clauses.

@@ -7,8 +7,8 @@ import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
+from model_check.infer.candidates.houdini import Houdini
 from model_check.infer.lemmas import Draft
-from model_check.prove.houdini import Houdini
 from model_check.prove.ledger import read_ledger
 from model_check.prove.obligations import obligations_of
 from model_check.prove.proof import Proof, Selection, search_small_scopes

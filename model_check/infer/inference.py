@@ -1,4 +1,4 @@
-"""Finds the lemmas of a proof: searches level by level, and lets the prover confirm."""
+"""Finds the lemmas of a proof: candidates first, then level by level. The prover confirms."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.deadline import TimeIsUpError, deadline
 from model_check.behaviour.verdict import Judged
 from model_check.explore.cross_check import CrossCheck
+from model_check.infer.candidates.sifting import Sifting, sift
 from model_check.infer.confirming import confirm, proved_names
 from model_check.infer.language.phrases import predicates_of_text
 from model_check.infer.language.predicates import Kind, Predicate, predicates_of_types
@@ -37,6 +38,8 @@ _FOR_SEARCH = 5 / 6
 _LEAST_FOR_A_PART = 2.0
 """A search that gives up gets at least so many seconds, to prove what it has found."""
 _TIME_IS_UP = "the time is up; allow more with --max-time"
+_REJECTED = "the prover cannot repeat the proof with only the needed candidates"
+_TOO_LARGE = "a set has too many possible members; offer lemmas with --candidates FILE"
 _LEVEL_OF_DOUBT = 2
 """If this level has no proof, CPython looks for a violation before the slow levels begin."""
 
@@ -91,8 +94,9 @@ def infer(
 ) -> Inference:
     """Search for lemmas with which the prover proves a spec.
 
-    The further invariants and lemmas of `candidates`, a subclass, are tried first. Within
-    `max_seconds` and two more, or at Ctrl-C, the search ends with what it can prove so far.
+    The further invariants and lemmas of `candidates`, a subclass, are tried first, together with
+    simple templates. For a spec with very large sets, that is all. Within `max_seconds` and two
+    more, or at Ctrl-C, the search ends with what it can prove so far.
     Raises SpecError for a spec that has no unbounded form, or an expression without a value.
     """
     began = time.perf_counter()
@@ -103,11 +107,16 @@ def infer(
         encoding.paths(action.name)  # refuses what has no unbounded form, before the search
     search = _Search(protocol, limits, began + _FOR_SEARCH * max_seconds, progress)
     found = _in_time(search, candidates, began + max_seconds)
+    tested = [level.tested for level in search.levels]
+    states = [scope.states for scope in search.scopes]
+    if search.sifting is not None:
+        tested.append(search.sifting.offered)
+        states.append(search.sifting.states)
     return replace(
         found,
-        tested=sum(level.tested for level in search.levels),
-        states=sum(scope.states for scope in search.scopes),
-        scopes=len(search.scopes),
+        tested=sum(tested),
+        states=sum(states),
+        scopes=len(states),
         seconds=time.perf_counter() - began,
     )
 
@@ -116,7 +125,7 @@ def _in_time(search: _Search, candidates: type[Protocol] | None, end: float) -> 
     """The result of the search, or what can be proved until `end` after it has given up."""
     try:
         with deadline(end - time.perf_counter()):
-            return search.run(list(_predicates(search.part, candidates)))
+            return search.run(candidates)
     except _GiveUpError as error:
         reason = str(error)
     except TimeIsUpError:
@@ -127,14 +136,7 @@ def _in_time(search: _Search, candidates: type[Protocol] | None, end: float) -> 
         with deadline(max(end - time.perf_counter(), _LEAST_FOR_A_PART)):
             return search.partial(reason)
     except TimeIsUpError:
-        return search.without_lemmas("; ".join(dict.fromkeys([reason, _TIME_IS_UP])))
-
-
-def is_searchable(protocol: type[Protocol]) -> bool:
-    """Whether the sets of a spec are small enough for the search."""
-    part = provable_part(lambda: protocol)
-    check_provable(part)
-    return bool(first_scopes(part))
+        return search.without_a_search("; ".join(dict.fromkeys([reason, _TIME_IS_UP])))
 
 
 def _predicates(spec: type[Protocol], candidates: type[Protocol] | None) -> Iterator[Predicate]:
@@ -160,16 +162,20 @@ class _Search:
     ) -> None:
         self.spec, self.limits, self.deadline, self.show = spec, limits, deadline, show
         self.part = provable_part(lambda: spec)
+        self.sifting: Sifting | None = None
         self.scopes: list[SmallScope] = []
         self.levels: list[Strengthening] = []
         self._goals = tuple(name for name in goals_of(self.part.ir) if name != DEFINED)
         self._undecided = ""
 
-    def run(self, predicates: list[Predicate]) -> Inference:
+    def run(self, candidates: type[Protocol] | None) -> Inference:
         """The proof, or a violation. Raises _GiveUpError if there is neither."""
         first, larger = first_scopes(self.part), larger_scopes(self.part)
+        if (candidates is not None or not first) and (found := self._try_candidates(candidates)):
+            return found
         if not first:
-            return self._without_a_search()
+            raise _GiveUpError(self._undecided or _TOO_LARGE)
+        predicates = list(_predicates(self.part, candidates))
         self._sample(first, predicates)
         for level in LEVELS:
             while argument := self._strengthen(predicates, level):
@@ -193,7 +199,7 @@ class _Search:
         if violation := self._violation():
             return Inference(Draft(self.spec), cross_check=violation)
         if not self.levels:
-            return self.without_lemmas(reason)
+            return self.without_a_search(reason)
         parts = [inductive_part(level.argument) for level in self.levels[-2:]]
         best = max(parts, key=lambda part: len(part.goals))
         draft = draft_of(self.spec, best.lemmas())
@@ -201,21 +207,32 @@ class _Search:
         proved = proved_names(draft, names | {lemma.name for lemma in draft.lemmas}, self.limits)
         draft = replace(draft, lemmas=tuple(x for x in draft.lemmas if x.name in proved))
         still_open = tuple(name for name in self._goals if name not in proved) or (DEFINED,)
+        if self.sifting is not None and 0 < len(self.sifting.open) < len(still_open):
+            return self.without_a_search(reason)
         return Inference(draft, open=still_open, stopped=reason)
 
-    def without_lemmas(self, reason: str) -> Inference:
-        """The result of a search that has proved nothing."""
+    def without_a_search(self, reason: str) -> Inference:
+        """The result if the levels have added nothing: what the candidates prove, if any."""
+        if self.sifting is not None and self.sifting.open:
+            return Inference(self.sifting.draft, open=self.sifting.open, stopped=reason)
         return Inference(Draft(self.spec), open=self._goals, stopped=reason)
+
+    def _try_candidates(self, guesses: type[Protocol] | None) -> Inference | None:
+        """The proof, if guesses and templates suffice."""
+        self.show("trying the candidates")
+        self.sifting = sift(self.spec, guesses, self.limits)
+        if self.sifting.open:
+            return None
+        self.show("proving the lemmas for any size")
+        draft, proof = confirm(self.sifting.draft, self.limits, self._tick)
+        if proof.open:
+            self._undecided = _REJECTED
+            return None
+        return Inference(draft, proof)
 
     def _violation(self) -> CrossCheck | None:
         violated = [scope.instance.protocol for scope in self.scopes if scope.is_violated]
         return refute(self.part, violated, self.limits.seed)
-
-    def _without_a_search(self) -> Inference:
-        draft, proof = confirm(Draft(self.spec), self.limits, self._tick)
-        if proof.open:
-            raise _GiveUpError("a set has too many possible members for the search")
-        return Inference(draft, proof)
 
     def _sample(self, protocols: list[Protocol], predicates: list[Predicate]) -> None:
         for protocol in protocols:

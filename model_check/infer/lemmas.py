@@ -6,8 +6,8 @@ import itertools
 import re
 import sys
 import tempfile
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 from pathlib import Path
 from types import ModuleType
 
@@ -17,6 +17,7 @@ from model_check.infer.language.formulas import split
 from model_check.infer.language.reading import readable
 from model_check.infer.language.text import CONJUNCT, Writer
 from spec.language import Protocol, ir
+from spec.language.types import EnumType, RecordType, SortType, closure
 
 _WIDTH = 79
 _MOST_CONCLUSIONS = 3
@@ -55,6 +56,10 @@ class Draft:
     """The names that they take from `ionian`."""
     order: tuple[type, ...] = ()
     """An order of sorts, if the proof needs another one than the default."""
+    kept: tuple[str, ...] = ()
+    """If `spec` is a class of the user's guesses: those that the proof needs."""
+    dropped: frozenset[str] = frozenset()
+    """Its other guesses."""
 
     @property
     def body(self) -> str:
@@ -64,7 +69,11 @@ class Draft:
         return "\n".join([*order, *(lemma.method for lemma in self.lemmas)])
 
     def load(self) -> type[Protocol]:
-        """A subclass of the spec with this very text. The spec itself if there is none."""
+        """The spec with this very text, and without the dropped guesses."""
+        loaded = self._with_body()
+        return _without(loaded, self.dropped) if self.dropped else loaded
+
+    def _with_body(self) -> type[Protocol]:
         if not self.body:
             return self.spec
         # An import cannot name every class: its file may be called `my-lock.py`.
@@ -82,6 +91,45 @@ class Draft:
             return find_protocol(f"{path}:{name}")
 
 
+def _without(spec: type[Protocol], names: frozenset[str]) -> type[Protocol]:
+    """The spec without some of its properties and mappings."""
+    properties = tuple(
+        replace(p, uses=tuple(name for name in p.uses if name not in names))
+        for p in spec.ir.properties
+        if p.name not in names
+    )
+    refinements = tuple(r for r in spec.ir.refinements if r.name not in names)
+    attributes = {
+        "__module__": spec.__module__,
+        "ir": replace(spec.ir, properties=properties, refinements=refinements),
+        "theorems": tuple(name for name in spec.theorems if name not in names),
+    }
+    return type(spec.__name__, (spec,), attributes)
+
+
+def draft_of_lemmas(spec: type[Protocol], lemmas: Sequence[Lemma]) -> Draft:
+    """A draft of lemmas that name only the spec's variables and the classes of their types."""
+    types = [*spec.ir.sorts, *closure(variable.type for variable in spec.ir.variables)]
+    classes = [t.cls for t in types if isinstance(t, SortType | EnumType | RecordType)]
+    words = {word for lemma in lemmas for word in re.findall(r"\w+", lemma.text)}
+    named = dict.fromkeys(cls for cls in classes if cls.__name__ in words)
+    return Draft(spec, tuple(lemmas), tuple(named), ("lemma",))
+
+
+def draft_of_texts(spec: type[Protocol], texts: Mapping[str, ir.Expr]) -> Draft:
+    """The same for texts without a name. Each is named after its expression."""
+    taken = _names_in(spec)
+    lemmas = []
+    for text, expr in texts.items():
+        lemmas.append(Lemma(_name([expr], taken), text))
+        taken.add(lemmas[-1].name)
+    return draft_of_lemmas(spec, lemmas)
+
+
+def _names_in(spec: type[Protocol]) -> set[str]:
+    return {*dir(spec), *(variable.name for variable in spec.ir.variables)}
+
+
 def draft_of(spec: type[Protocol], clauses: Sequence[Clause]) -> Draft:
     """The clauses as lemmas, simple ones first. Clauses with the same premises share a lemma."""
     writer = Writer(spec)
@@ -89,7 +137,7 @@ def draft_of(spec: type[Protocol], clauses: Sequence[Clause]) -> Draft:
     for clause in sorted(clauses, key=lambda each: each.cost):
         expr = readable(clause)
         groups.setdefault(_written(writer, expr).loops, []).append(expr)
-    taken = {*dir(spec), *(variable.name for variable in spec.ir.variables)}
+    taken = _names_in(spec)
     lemmas = []
     for loops, exprs in groups.items():
         for start in range(0, len(exprs), _MOST_CONCLUSIONS):

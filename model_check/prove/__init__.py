@@ -40,8 +40,6 @@ depend on earlier queries or on the number of processes. Time limits are counted
 the machine's load does not matter either. Only the search for finite models is limited by the clock. What it finds depends
 neither on the order of queries nor on the number of processes.
 
-`houdini.py` keeps the largest set of candidates that is inductive. It serves `--candidates`, and specs that are too large for `infer/`.
-
 Also in this folder:
 
 - `proof.py`, `processes.py`: select the obligations, and run the provers.
@@ -53,7 +51,7 @@ Also in this folder:
 - `configurations.py`, `opaque.py`: a configuration is a name, and tests of it are relations.
 - `counting.py`, `arithmetic.py`: prove the facts about those relations, and side conditions.
 - `switched_off.py`: what a proof without such facts leaves out.
-- `templates.py`: candidates for lemmas.
+- `houdini.py`: the former name of the first stage of `infer/`.
 - `graph.py`, `picture.py`: which lemma uses which.
 - `needs.py`, `minimal.py`, `why.py`: which of these uses are needed, smaller supports, and `prove --why`.
 - `wrong_steps.py`, `wrong_step_search.py`: the steps that go wrong without a lemma or a rule.

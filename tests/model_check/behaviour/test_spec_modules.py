@@ -13,7 +13,7 @@ from ionian import SpecError, check, refine
 from ionian.cli.watch import _texts
 from model_check.behaviour.specs import file_of, find_protocol
 from model_check.explore.refine import mapping_to
-from model_check.prove.houdini import with_templates
+from model_check.infer.candidates.sifting import with_templates
 from spec.language.source import tree_of_text
 
 COUNTER = """
@@ -107,7 +107,7 @@ def test_a_refinement_in_two_files(module, order, tmp_path, monkeypatch):
     (tmp_path / "same.py").write_text(SAME.format(module=module))
     found = {name: find_protocol(str(tmp_path / name)) for name in order}
     assert refine(found["same.py"](), found["counter.py"], engine="interpreter").verdict == "holds"
-    assert issubclass(with_templates(found["same.py"])[0], found["counter.py"]), "--suggest imports them by name"
+    assert issubclass(with_templates(found["same.py"])[0], found["counter.py"]), "--suggest derives a class from them"
 
 
 @pytest.mark.parametrize("folder", ["my_specs", "spec", "my-specs.d"])

@@ -7,6 +7,7 @@ import numpy as np
 import pytest
 
 from model_check.bounded.circuit import TRUE
+from model_check.infer.candidates.sifting import explore
 from model_check.infer.language.clauses import Clause, Variable, Witness
 from model_check.infer.language.phrases import predicates_of_text
 from model_check.infer.language.predicates import Kind, predicates_of_types
@@ -16,7 +17,6 @@ from model_check.infer.scopes.instance import Instance
 from model_check.infer.scopes.samples import blocks_of
 from model_check.infer.scopes.walks import Walker
 from model_check.infer.search.vocabulary import atoms_of, variables_of
-from model_check.prove.houdini import explore
 from spec.language import Scope
 from spec.paxos import Paxos
 

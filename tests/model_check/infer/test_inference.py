@@ -16,8 +16,9 @@ from ionian.cli.main import run
 from model_check.behaviour import deadline
 from model_check.behaviour.specs import find_protocol
 from model_check.infer import inference
-from model_check.infer.inference import infer, is_searchable
+from model_check.infer.inference import infer
 from model_check.infer.lemmas import Draft, Lemma
+from model_check.infer.scopes.sizes import first_scopes
 from spec.paxos import Paxos
 from spec.raft import Raft
 
@@ -241,8 +242,8 @@ def test_the_lemmas_do_not_depend_on_hashes(load_spec):
 
 
 def test_raft_is_too_large_for_the_search():
-    assert is_searchable(Paxos)
-    assert not is_searchable(Raft)
+    assert first_scopes(Paxos)
+    assert not first_scopes(Raft)
 
 
 def test_a_time_limit_needs_the_search(capsys):

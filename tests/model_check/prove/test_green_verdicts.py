@@ -11,7 +11,8 @@ import z3
 from ionian import check
 from ionian.report.bounded import print_bmc, print_induction
 from ionian.report.check import console
-from ionian.report.proof import print_proof, print_suggestion
+from ionian.report.inference import print_inference
+from ionian.report.proof import print_proof
 from model_check.behaviour.trace import first_wrong_step
 from model_check.bounded import induction
 from model_check.bounded.bmc import bmc
@@ -19,6 +20,7 @@ from model_check.bounded.circuit import FALSE, TRUE
 from model_check.bounded.induction import induct
 from model_check.bounded.steps import Encoder
 from model_check.explore.cross_check import Claim, CrossCheck, cross_check
+from model_check.infer.inference import infer
 from model_check.prove import formulas, proof
 from model_check.prove.environment import Naming
 from model_check.prove.houdini import suggest
@@ -190,9 +192,8 @@ def test_a_true_claim_is_proved_and_says_what_cpython_searched(load, prove, case
 def test_cpython_also_refutes_one_lemma_and_a_suggestion(load, prove, wrong_translation):
     protocol = load(spec(WRAP))
     assert prove(protocol, "good").verdict == "violated"
-    found = suggest(protocol)
-    assert not found.complete
-    assert "VIOLATED good after 3 steps" in shown(print_suggestion, found)
+    assert suggest(protocol).verdict == "violated"
+    assert "VIOLATED good after 3 steps" in shown(print_inference, infer(protocol, protocol))
 
 
 def test_an_abstract_step_without_a_value_matches_nothing(load):

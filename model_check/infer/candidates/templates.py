@@ -1,9 +1,10 @@
-"""Generates simple predicates over a spec's variables, as text in the spec language. They are candidates for lemmas.
+"""Generates simple predicates over a spec's variables, as text in the spec language.
 
-A predicate ranges over a *context*: the elements of a sort, or the members of a set of records. Its *terms* are reachable from there:
-fields, and entries of maps at these fields. There are three kinds of predicates. The first compares two terms. The second says that a
-record of such terms is in a set. The third is a clause of up to three facts about one element: its status, its membership, or a decision of
-the whole cluster.
+A predicate ranges over a *context*: the elements of a sort, or the members of a set of records. Its
+*terms* are reachable from there: fields, and entries of maps at these fields. There are three kinds
+of predicates. The first compares two terms. The second says that a record of such terms is in a
+set. The third is a clause of up to three facts about one element: its status, its membership, or a
+decision of the whole cluster.
 """
 
 from __future__ import annotations
@@ -21,7 +22,10 @@ _MOST_CLAUSES = 2_000
 
 @dataclass(frozen=True)
 class Template:
-    """A predicate's text, with the stronger templates: those that imply it, and for a clause those with fewer literals (`facts`)."""
+    """A predicate's text, and the stronger templates that imply it.
+
+    A clause also follows from each clause with a subset of its `facts`.
+    """
 
     text: str
     implied_by: frozenset[str] = frozenset()
@@ -63,7 +67,9 @@ def _contexts(protocol: type[Protocol], variables: list[ir.Variable]) -> Iterato
         yield _Context(f"x in {sort.name}", tuple(_reach(_Term("x", sort), variables)))
     for variable in variables:
         if isinstance(variable.type, SetType):
-            yield _Context(f"x in self.{variable.name}", tuple(_reach(_Term("x", variable.type.of), variables)))
+            yield _Context(
+                f"x in self.{variable.name}", tuple(_reach(_Term("x", variable.type.of), variables))
+            )
 
 
 def _reach(start: _Term, variables: list[ir.Variable]) -> Iterator[_Term]:
@@ -73,7 +79,9 @@ def _reach(start: _Term, variables: list[ir.Variable]) -> Iterator[_Term]:
     for term in own:
         for variable in variables:
             if variable.keys == (term.type,):
-                yield from _parts(_Term(f"self.{variable.name}[{term.text}]", variable.value_type, term.given))
+                yield from _parts(
+                    _Term(f"self.{variable.name}[{term.text}]", variable.value_type, term.given)
+                )
 
 
 def _parts(term: _Term) -> Iterator[_Term]:
@@ -90,8 +98,10 @@ def _parts(term: _Term) -> Iterator[_Term]:
 # --- Predicates
 
 
-def _where(given: tuple[str, ...], claim: str, domain: str, implied_by: tuple[str, ...] = ()) -> Iterator[Template]:
-    """Two forms of a claim about a domain: it holds where its Options are not None; or they are never None, and it holds."""
+def _where(
+    given: tuple[str, ...], claim: str, domain: str, implied_by: tuple[str, ...] = ()
+) -> Iterator[Template]:
+    """Two forms of a claim: it holds where its Options are not None, or they are never None."""
     weak = " or ".join([*(f"{g} is None" for g in given), "{}"])
     strong = " and ".join([*(f"{g} is not None" for g in given), "{}"])
 
@@ -100,7 +110,10 @@ def _where(given: tuple[str, ...], claim: str, domain: str, implied_by: tuple[st
 
     if given:
         yield Template(text(strong, claim), frozenset(text(strong, c) for c in implied_by))
-    yield Template(text(weak, claim), frozenset([text(weak, c) for c in implied_by] + ([text(strong, claim)] if given else [])))
+    yield Template(
+        text(weak, claim),
+        frozenset([text(weak, c) for c in implied_by] + ([text(strong, claim)] if given else [])),
+    )
 
 
 def _given(*terms: _Term) -> tuple[str, ...]:
@@ -119,20 +132,27 @@ def _comparisons(context: _Context) -> Iterator[Template]:
         if a.type.ordered:
             for low, high in ((x, y), (y, x)):
                 yield from _where(given, f"{low} < {high}", domain)
-                yield from _where(given, f"{low} <= {high}", domain, (f"{low} < {high}", f"{x} == {y}"))
+                yield from _where(
+                    given, f"{low} <= {high}", domain, (f"{low} < {high}", f"{x} == {y}")
+                )
 
 
 def _memberships(context: _Context, variables: list[ir.Variable]) -> Iterator[Template]:
-    """A record made of the context's terms is in a set. A field takes the term with the same name, if there is one."""
+    """A record made of the context's terms is in a set. A field prefers a term of its name."""
     for variable in variables:
-        if not isinstance(variable.type, SetType) or not isinstance(variable.type.of, RecordType) or context.domain == f"x in self.{variable.name}":
+        if (
+            not isinstance(variable.type, SetType)
+            or not isinstance(variable.type.of, RecordType)
+            or context.domain == f"x in self.{variable.name}"
+        ):
             continue
         choices = []
         for name, type_ in variable.type.of.fields:
             fitting = [t for t in context.terms if t.type == type_]
             choices.append([t for t in fitting if t.text.endswith(f".{name}")] or fitting)
         for terms in itertools.product(*choices):
-            made = f"{variable.type.of.name}({', '.join(t.text for t in terms)}) in self.{variable.name}"
+            fields = ", ".join(t.text for t in terms)
+            made = f"{variable.type.of.name}({fields}) in self.{variable.name}"
             yield from _where(_given(*terms), made, context.domain)
 
 
@@ -144,27 +164,48 @@ def _functional(variables: list[ir.Variable]) -> Iterator[Template]:
         fields = [name for name, type_ in variable.type.of.fields if isinstance(type_, SortType)]
         for size, target in itertools.product((1, 2), fields):
             for keys in itertools.combinations([f for f in fields if f != target], size):
-                yield Template(_determined(variable, target, keys), frozenset(_determined(variable, target, (k,)) for k in keys if size > 1))
+                yield Template(
+                    _determined(variable, target, keys),
+                    frozenset(_determined(variable, target, (k,)) for k in keys if size > 1),
+                )
 
 
 def _determined(variable: ir.Variable, target: str, keys: tuple[str, ...]) -> str:
     same = " and ".join(f"x.{k} == y.{k}" for k in keys)
-    return f"all(x.{target} == y.{target} for x in self.{variable.name} for y in self.{variable.name} if {same})"
+    pairs = f"for x in self.{variable.name} for y in self.{variable.name}"
+    return f"all(x.{target} == y.{target} {pairs} if {same})"
 
 
 def _clauses(protocol: type[Protocol], variables: list[ir.Variable]) -> Iterator[Template]:
     """At least one of up to three facts about an element is true."""
     for sort in protocol.ir.sorts:
         subjects = [facts for v in variables if (facts := _facts(v, sort))]
-        about = {fact for v in variables if v.keys == (sort,) or v.type == SetType(sort) for fact in _facts(v, sort)}
-        literals = [(subject, fact, positive) for subject, facts in enumerate(subjects) for fact in facts for positive in (True, False)]
+        about = {
+            fact
+            for v in variables
+            if v.keys == (sort,) or v.type == SetType(sort)
+            for fact in _facts(v, sort)
+        }
+        literals = [
+            (subject, fact, positive)
+            for subject, facts in enumerate(subjects)
+            for fact in facts
+            for positive in (True, False)
+        ]
         for size in range(1, _LITERALS + 1):
-            chosen = [c for c in itertools.combinations(literals, size) if any(f in about for _, f, _ in c) and _says_something(c)]
+            chosen = [
+                c
+                for c in itertools.combinations(literals, size)
+                if any(f in about for _, f, _ in c) and _says_something(c)
+            ]
             if len(chosen) > _MOST_CLAUSES:
                 break
             for clause in chosen:
                 facts = [fact if positive else _negated(fact) for _, fact, positive in clause]
-                yield Template(f"all({' or '.join(facts)} for x in {sort.name})", facts=frozenset((sort.name, *facts)))
+                yield Template(
+                    f"all({' or '.join(facts)} for x in {sort.name})",
+                    facts=frozenset((sort.name, *facts)),
+                )
 
 
 def _facts(variable: ir.Variable, sort: SortType) -> list[str]:
@@ -195,5 +236,10 @@ def _negated(fact: str) -> str:
 
 
 def _says_something(clause: tuple[tuple[int, str, bool], ...]) -> bool:
-    """Whether no literal makes another one, or the whole clause, superfluous. Facts about one variable exclude each other."""
-    return not any(a[0] == b[0] and not (a[2] and b[2]) for a, b in itertools.combinations(clause, 2))
+    """Whether no literal makes another one, or the whole clause, superfluous.
+
+    Facts about one variable exclude each other.
+    """
+    return not any(
+        a[0] == b[0] and not (a[2] and b[2]) for a, b in itertools.combinations(clause, 2)
+    )

@@ -11,10 +11,11 @@ from types import ModuleType
 import pytest
 
 from ionian import check
-from model_check.prove.houdini import Suggestion, explore, suggest
+from model_check.infer.candidates.sifting import explore
+from model_check.infer.candidates.templates import templates
+from model_check.prove.houdini import Suggestion, suggest
 from model_check.prove.obligations import obligations_of
 from model_check.prove.prover import Limits, Prover
-from model_check.prove.templates import templates
 from proofs.paxos import PaxosProof
 from spec.language import Protocol, Scope, SpecError
 from spec.paxos import Paxos
