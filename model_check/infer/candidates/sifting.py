@@ -98,7 +98,9 @@ def _draft(
 
 
 def _claims(spec: type[Protocol]) -> frozenset[str]:
-    return frozenset([p.name for p in spec.ir.properties] + [r.name for r in spec.ir.refinements])
+    """What the prover would have to prove. A witness among the guesses does no harm."""
+    safety = (*spec.ir.of_kind("invariant"), *spec.ir.of_kind("action_property"))
+    return frozenset([p.name for p in safety] + [r.name for r in spec.ir.refinements])
 
 
 def _extension(protocol: type[Protocol], candidates: type[Protocol] | None) -> type[Protocol]:

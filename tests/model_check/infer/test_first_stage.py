@@ -18,6 +18,10 @@ OTHERS = """
     @lemma("guess")
     def nobody_waits(self) -> bool:
         return self.queued == Set()
+
+    @witness
+    def somebody_waits(self) -> bool:
+        return self.queued != Set()
 """
 GUESSES = """
 class Guesses(Desk):
