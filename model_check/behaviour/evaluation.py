@@ -20,7 +20,9 @@ from spec.language.protocol import with_variables_of
 from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType, elements_of
 from spec.language.values import SparseMap, Undefined, show
 
-_OWN = (Path(spec.language.__file__).parent, Path(__file__).parent)
+_LANGUAGE = Path(spec.language.__file__).parent
+_OWN = (Path(__file__).parent, _LANGUAGE, _LANGUAGE / "values")
+"""The folders whose lines an error of a spec never names."""
 # The exceptions that CPython raises if an expression has no value: a read past a sequence's end, a field of None, the greatest of no numbers.
 _UNDEFINED = (Undefined, AttributeError, TypeError, ValueError)
 
