@@ -1,7 +1,9 @@
 """The commands, options and names of c3b9b4f do their job, and help hides them."""
 
+import importlib
 import io
 import json
+import pkgutil
 import tomllib
 from dataclasses import dataclass
 from pathlib import Path
@@ -150,6 +152,29 @@ def test_a_fault_of_ones_own_takes_effect():
     assert simulation.hosts[1].node is None
     assert simulation.serves_clients(5 * SECOND)
     assert simulation.hosts[1].node is not None
+
+
+@pytest.mark.parametrize(
+    ("module", "present"),
+    [
+        ("conformance.cluster", "ScriptedCluster"),
+        ("conformance.raft", "RaftCluster"),
+        ("conformance.paxos", "PaxosCluster"),
+        ("conformance.multi_paxos", "MultiPaxosCluster"),
+        ("conformance.own_raft", "OwnRaftCluster"),
+        ("impl.simulation.cluster", "SimulatedCluster"),
+    ],
+)
+def test_cluster_is_the_former_name_of_each_kind(module, present):
+    former = pkgutil.resolve_name(f"{module}:Cluster")
+    assert former is pkgutil.resolve_name(f"{module}:{present}")
+    assert former.__name__ == present
+
+
+@pytest.mark.parametrize("name", ["events", "host", "raft_host", "paxos_host", "multi_paxos_host"])
+def test_the_simulator_has_the_names_of_the_hosts(name):
+    former, present = (vars(importlib.import_module(f"impl.{p}.{name}")) for p in ("simulation", "host"))
+    assert [key for key in present if key[0] != "_" and former.get(key, ...) is not present[key]] == []
 
 
 def test_the_version_is_that_of_the_package(capsys):
