@@ -44,7 +44,7 @@ def test_the_command_for_json_and_a_picture_runs(tmp_path: Path, monkeypatch: py
     assert Path("figures.svg").exists()
     found = json.loads(Path("figures.json").read_text(encoding="utf-8"))
     fields = {*found["clusters"][0], *found["figures"][0]}
-    row = "".join(re.findall(r"^- `(?:clusters|figures)`: .*$", TEXT, flags=re.MULTILINE))
+    row = "".join(re.findall(r"^- `(?:clusters|figures)`: .*(?:\n  .*)*", TEXT, flags=re.MULTILINE))
     assert fields | {"clusters", "figures"} == set(re.findall(r"`(\w+)`", row))
 
 
