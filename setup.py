@@ -14,8 +14,12 @@ def extensions():
         from mypyc.build import mypycify  # noqa: PLC0415  # needed for this alone
     except ImportError:  # pip is only asking what the build needs
         return []
-    modules = [str(path) for path in sorted(Path("impl/raft").glob("*.py")) if path.name != "__init__.py"]
+    modules = [
+        str(path) for path in sorted(Path("impl/raft").glob("*.py")) if path.name != "__init__.py"
+    ]
     return mypycify(modules, opt_level="3")
 
 
-setup(setup_requires=["mypy>=1.15,<3"] if COMPILE else [], ext_modules=extensions() if COMPILE else [])
+setup(
+    setup_requires=["mypy>=1.15,<3"] if COMPILE else [], ext_modules=extensions() if COMPILE else []
+)

@@ -174,7 +174,9 @@ class Comparison:
         words = f"paxos --acceptors 5 --symmetry --max-depth {depth}"
         ours, theirs = self.new.search(words), self.old.search(words)
         _demand_equal(ours, theirs)
-        yield Ratio(f"Paxos 5/3/2, symmetry, search to depth {depth}", ours, "b66f991", theirs, 1 / 15)
+        yield Ratio(
+            f"Paxos 5/3/2, symmetry, search to depth {depth}", ours, "b66f991", theirs, 1 / 15
+        )
 
     def whole_symmetry(self) -> Iterator[Ratio]:
         """The same to its end, for which b66f991 needs minutes."""
@@ -182,7 +184,9 @@ class Comparison:
 
     def unreduced(self) -> Iterator[Ratio]:
         """Paxos with four ballots: two workers beside one, and one beside Spin."""
-        pairs = [[self.new.search("paxos --ballots 4", workers=n) for n in (1, 2)] for _ in range(2)]
+        pairs = [
+            [self.new.search("paxos --ballots 4", workers=n) for n in (1, 2)] for _ in range(2)
+        ]
         one, two = map(_median, zip(*pairs, strict=True))
         _demand_equal(one, two)
         yield Ratio("Paxos 3/4/2, search with 2 workers", two, "1 worker", one, 1 / 1.6)

@@ -15,7 +15,11 @@ from model_check.explore.native.state_graph import GraphExplorer
 from spec.language import Protocol
 
 P = ParamSpec("P")
-EXAMPLES = sorted(p for p in (Path(__file__).parents[1] / "examples" / "protocols").glob("*.py") if not p.stem.endswith("_proof"))
+EXAMPLES = sorted(
+    p
+    for p in (Path(__file__).parents[1] / "examples" / "protocols").glob("*.py")
+    if not p.stem.endswith("_proof")
+)
 SHORT = ["voting", "paxos", "raft", "proposers", "elections", *map(str, EXAMPLES)]
 LONG = {"paxos": {"ballot": 4}, "raft": {"node": 5, "index": 1}}
 

@@ -99,7 +99,9 @@ def _after_a_change(function: str, cache: Path, nodes: str) -> Run:
 
 def _ratio(aim: str, most: float, ours: Run, other: Run) -> list[Row]:
     ratio = ours.seconds / other.seconds
-    figure = f"{ratio:.2f}; in processor time {ours.processor_seconds / other.processor_seconds:.2f}"
+    figure = (
+        f"{ratio:.2f}; in processor time {ours.processor_seconds / other.processor_seconds:.2f}"
+    )
     return target(f"{aim}: at most {most:g}", [("", figure, ratio <= most)])
 
 
@@ -132,7 +134,9 @@ def measure(checkout: Path, quick: bool) -> tuple[str, bool]:
         (work, f"{run.seconds:.0f}", f"{run.processor_seconds:.0f}", f"{run.memory / 1e6:.0f} MB")
         for work, run in runs.items()
     ]
-    return Figures().page(_PAGE, {}, rows=table(["work", "s", "processor s", "memory"], rows)), False
+    return Figures().page(
+        _PAGE, {}, rows=table(["work", "s", "processor s", "memory"], rows)
+    ), False
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

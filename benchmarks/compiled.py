@@ -17,13 +17,17 @@ def missing() -> str:
     """Why the core cannot be built here; empty if it can."""
     lacking = [] if util.find_spec("mypyc") else ["mypyc (pip install mypy)"]
     lacking += [] if util.find_spec("setuptools") else ["setuptools (pip install setuptools)"]
-    lacking += [] if shutil.which("gcc") or shutil.which("cc") else ["C compiler (apt-get install gcc)"]
+    lacking += (
+        [] if shutil.which("gcc") or shutil.which("cc") else ["C compiler (apt-get install gcc)"]
+    )
     return f"the compiled core: no {' and no '.join(lacking)}" if lacking else ""
 
 
 def build(folder: Path) -> None:
     """Copy the implementation into a folder, and compile the core there. Raises BenchmarkError if that fails."""
-    shutil.copytree(ROOT / "impl", folder / "impl", ignore=shutil.ignore_patterns("__pycache__", "*.so"))
+    shutil.copytree(
+        ROOT / "impl", folder / "impl", ignore=shutil.ignore_patterns("__pycache__", "*.so")
+    )
     shutil.copy(ROOT / "setup.py", folder)
     command = [sys.executable, "setup.py", "-q", "build_ext", "--inplace"]
     call(command, "compiling", folder=folder, IONIAN_COMPILE="1")
@@ -34,4 +38,13 @@ def build(folder: Path) -> None:
 def rates(folder: Path, scale: int, repeats: int) -> Rates:
     """The rates of the compiled core in a folder."""
     command = [sys.executable, "-m", "benchmarks.cores", "raft", str(scale), str(repeats)]
-    return Rates(**json.loads(call(command, "the compiled core", folder=folder, PYTHONPATH=f"{folder}{os.pathsep}{ROOT}")))
+    return Rates(
+        **json.loads(
+            call(
+                command,
+                "the compiled core",
+                folder=folder,
+                PYTHONPATH=f"{folder}{os.pathsep}{ROOT}",
+            )
+        )
+    )

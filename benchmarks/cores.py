@@ -64,7 +64,9 @@ def _multi_paxos(n: int, nodes: tuple[int, ...], storage: Any) -> multi_paxos.No
 
 
 RAFT = Core("Raft", _raft, raft.MemoryStorage, _write_raft)
-MULTI_PAXOS = Core("Multi-Paxos", _multi_paxos, multi_paxos.MemoryStorage, multi_paxos.MemoryStorage.write)
+MULTI_PAXOS = Core(
+    "Multi-Paxos", _multi_paxos, multi_paxos.MemoryStorage, multi_paxos.MemoryStorage.write
+)
 CORES = {"raft": RAFT, "multi-paxos": MULTI_PAXOS}
 
 
@@ -166,7 +168,9 @@ def bytes_per_entry(core: Core, entries: int) -> float:
     cluster = Cluster(core, (1,))
     tracemalloc.start()
     for i in range(entries // BATCH):
-        cluster.leader.propose_batch([i.to_bytes(8, "big") + j.to_bytes(8, "big") for j in range(BATCH)])
+        cluster.leader.propose_batch(
+            [i.to_bytes(8, "big") + j.to_bytes(8, "big") for j in range(BATCH)]
+        )
         cluster.settle()
     taken = tracemalloc.get_traced_memory()[0]
     tracemalloc.stop()
@@ -182,7 +186,11 @@ def bytes_per_follower(core: Core) -> float:
     else:
         config = multi_paxos.Config(0, tuple(range(followers)))
         tally = Tally(config)
-        kept += [config, tally, Leadership(config, Candidacy(multi_paxos.Ballot(1, 0), 1, tally), Log(), tally)]
+        kept += [
+            config,
+            tally,
+            Leadership(config, Candidacy(multi_paxos.Ballot(1, 0), 1, tally), Log(), tally),
+        ]
     taken = tracemalloc.get_traced_memory()[0]
     tracemalloc.stop()
     return taken / followers

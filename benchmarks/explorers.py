@@ -39,7 +39,10 @@ class Space:
     @property
     def name(self) -> str:
         """The name in tables: `Paxos, 3 acceptors, 3 ballots, 2 values`."""
-        counts = [f"{size} {sort if sort == 'index' or size == 1 else sort + 's'}" for sort, size in self.sizes.items()]
+        counts = [
+            f"{size} {sort if sort == 'index' or size == 1 else sort + 's'}"
+            for sort, size in self.sizes.items()
+        ]
         bound = [] if self.max_depth is None else [f"to depth {self.max_depth}"]
         return ", ".join([self.spec.capitalize(), *counts, *bound])
 
@@ -79,20 +82,46 @@ def explore(space: Space) -> list[Exploration]:
     found = []
     for workers in space.workers:
         # The first run compiles the program. The others take it from the cache.
-        done = [ionian(*command, "--workers", str(workers), IONIAN_PROGRAM="optimized")[1] for _ in range(space.repeats + 1)][1:]
+        done = [
+            ionian(*command, "--workers", str(workers), IONIAN_PROGRAM="optimized")[1]
+            for _ in range(space.repeats + 1)
+        ][1:]
         counts = {(d["verdict"], d["distinct_states"], d["depth"]) for d in done}
         if len(counts) != 1 or done[0]["verdict"] != "holds":
             raise BenchmarkError(f"{space.name}: expected one result of all runs, got {counts}")
         seconds, memory = tuple(d["seconds"] for d in done), max(d["memory"] for d in done)
-        found.append(Exploration("Ionian", space, workers, done[0]["distinct_states"], done[0]["depth"], seconds, memory))
+        found.append(
+            Exploration(
+                "Ionian",
+                space,
+                workers,
+                done[0]["distinct_states"],
+                done[0]["depth"],
+                seconds,
+                memory,
+            )
+        )
     return found
 
 
 def compiling(space: Space) -> tuple[float, float]:
     """The seconds that a program needs before it explores: when it is compiled, and when it comes from the cache."""
     with tempfile.TemporaryDirectory() as cache:
-        command = ("check", space.spec, *space.scope, "--no-symmetry", "--no-eager", "--max-depth", "1")
-        first, cached = (ionian(*command, IONIAN_CACHE_DIR=cache, IONIAN_PROGRAM="optimized")[1]["compile_seconds"] for _ in range(2))
+        command = (
+            "check",
+            space.spec,
+            *space.scope,
+            "--no-symmetry",
+            "--no-eager",
+            "--max-depth",
+            "1",
+        )
+        first, cached = (
+            ionian(*command, IONIAN_CACHE_DIR=cache, IONIAN_PROGRAM="optimized")[1][
+                "compile_seconds"
+            ]
+            for _ in range(2)
+        )
     return first, cached
 
 
@@ -118,14 +147,36 @@ def spin(space: Space) -> list[Exploration]:
         call(["spin", f"-DBALLOTS={space.sizes['ballot']}", "-a", str(MODEL)], folder=folder)
         found = []
         for name, flags in SPIN_SEARCHES.items():
-            call(["gcc", "-O3", "-w", "-DSAFETY", "-DNOREDUCE", "-DMEMLIM=8000", *flags, "-o", "pan", "pan.c"], folder=folder)
+            call(
+                [
+                    "gcc",
+                    "-O3",
+                    "-w",
+                    "-DSAFETY",
+                    "-DNOREDUCE",
+                    "-DMEMLIM=8000",
+                    *flags,
+                    "-o",
+                    "pan",
+                    "pan.c",
+                ],
+                folder=folder,
+            )
             # Enough slots for all states (185,369 and some 8 million), without unused memory.
             slots = "-w20" if space.sizes["ballot"] < 4 else "-w24"
-            outputs = [call(["./pan", slots], folder=folder, limit=PEER_SECONDS) for _ in range(space.repeats)]
+            outputs = [
+                call(["./pan", slots], folder=folder, limit=PEER_SECONDS)
+                for _ in range(space.repeats)
+            ]
             if int(_read(r"errors: (\d+)", outputs[0])):
                 raise BenchmarkError(f"Spin, {name}: {space.name}: Spin finds an error")
-            seconds = tuple(float(_read(r"elapsed time ([\d.e+-]+) seconds", output)) for output in outputs)
-            states, depth = int(_read(r"(\d+) states, stored", outputs[0])), int(_read(r"depth reached (\d+)", outputs[0]))
+            seconds = tuple(
+                float(_read(r"elapsed time ([\d.e+-]+) seconds", output)) for output in outputs
+            )
+            states, depth = (
+                int(_read(r"(\d+) states, stored", outputs[0])),
+                int(_read(r"depth reached (\d+)", outputs[0])),
+            )
             memory = int(float(_read(r"([\d.]+)\s+total actual memory", outputs[0])) * 1e6)
             found.append(Exploration(f"Spin, {name}", space, 1, states, depth, seconds, memory))
     return found
@@ -134,18 +185,56 @@ def spin(space: Space) -> list[Exploration]:
 def tlc(space: Space, properties: bool) -> list[Exploration]:
     """Explore with TLC and two workers. The times are from start to exit, including Java's start, because TLC only reports whole seconds."""
     with tempfile.TemporaryDirectory() as folder:
-        call([sys.executable, "-m", "ionian", "export", "tla", space.spec, *space.scope, "-o", folder], PYTHONPATH=str(ROOT))
+        call(
+            [
+                sys.executable,
+                "-m",
+                "ionian",
+                "export",
+                "tla",
+                space.spec,
+                *space.scope,
+                "-o",
+                folder,
+            ],
+            PYTHONPATH=str(ROOT),
+        )
         (configuration,) = Path(folder).glob("*.cfg")
         if not properties:
             lines = configuration.read_text(encoding="utf-8").splitlines(keepends=True)
-            configuration.write_text("".join(line for line in lines if not line.startswith(("INVARIANT", "PROPERTY"))), encoding="utf-8")
-        command = ["java", "-XX:+UseParallelGC", "-cp", str(Path(os.environ[JAR]).resolve()), "tlc2.TLC", "-workers", "2", "-noGenerateSpecTE"]
+            configuration.write_text(
+                "".join(line for line in lines if not line.startswith(("INVARIANT", "PROPERTY"))),
+                encoding="utf-8",
+            )
+        command = [
+            "java",
+            "-XX:+UseParallelGC",
+            "-cp",
+            str(Path(os.environ[JAR]).resolve()),
+            "tlc2.TLC",
+            "-workers",
+            "2",
+            "-noGenerateSpecTE",
+        ]
         began = time.perf_counter()
-        output = call([*command, "-config", configuration.name, configuration.stem], folder=folder, limit=PEER_SECONDS)
+        output = call(
+            [*command, "-config", configuration.name, configuration.stem],
+            folder=folder,
+            limit=PEER_SECONDS,
+        )
         seconds = time.perf_counter() - began
     states = int(_read(r"([\d,]+) distinct states found, 0 states left", output).replace(",", ""))
     depth = int(_read(r"depth of the complete state graph search is (\d+)", output)) - 1
-    return [Exploration(f"TLC, {'all properties' if properties else 'no property'}", space, 2, states, depth, (seconds,))]
+    return [
+        Exploration(
+            f"TLC, {'all properties' if properties else 'no property'}",
+            space,
+            2,
+            states,
+            depth,
+            (seconds,),
+        )
+    ]
 
 
 def agree(found: list[Exploration]) -> None:
@@ -153,7 +242,9 @@ def agree(found: list[Exploration]) -> None:
     for name in {e.space.name for e in found}:
         same = [e for e in found if e.space.name == name]
         if len({(e.states, e.depth) for e in same}) > 1:
-            raise BenchmarkError(f"{name}: the explorers disagree: {'; '.join(f'{e.explorer}: {e.states} states, depth {e.depth}' for e in same)}")
+            raise BenchmarkError(
+                f"{name}: the explorers disagree: {'; '.join(f'{e.explorer}: {e.states} states, depth {e.depth}' for e in same)}"
+            )
 
 
 def versions() -> dict[str, str]:
@@ -162,8 +253,15 @@ def versions() -> dict[str, str]:
     if not spin_missing():
         found["Spin"] = call(["spin", "-V"]).split(" -- ")[0].strip().removeprefix("Spin Version ")
     if not tlc_missing():
-        done = subprocess.run(["java", "-cp", os.environ[JAR], "tlc2.TLC"], capture_output=True, text=True, check=False)
-        found["TLC"] = next((line for line in done.stdout.splitlines() if "Version" in line), "unknown")
+        done = subprocess.run(
+            ["java", "-cp", os.environ[JAR], "tlc2.TLC"],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        found["TLC"] = next(
+            (line for line in done.stdout.splitlines() if "Version" in line), "unknown"
+        )
     return found
 
 

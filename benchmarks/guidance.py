@@ -77,7 +77,11 @@ def hunt(name: str, way: str, seconds: float, seed: int) -> tuple[int, bool, flo
     runs, random, began, failed = IMPLEMENTATIONS[name], Random(seed), time.process_time(), False
     guide = (Guide if way == "guided actions" else _Unguided)(runs.cluster, NODES, random)
     while not failed and time.process_time() - began < seconds:
-        failed = _single_events(runs, random, guide) if way == "single events" else runs.guided(guide, NODES).failure is not None
+        failed = (
+            _single_events(runs, random, guide)
+            if way == "single events"
+            else runs.guided(guide, NODES).failure is not None
+        )
     return len(guide.visits), failed, time.process_time() - began
 
 
@@ -89,16 +93,36 @@ def measure(quick: bool) -> tuple[str, bool]:
     results = {}
     for name, mistake in MISTAKES:
         with pkgutil.resolve_name("tests.conformance.mutants:named")(mistake, name).in_place():
-            results[f"{name}: {mistake}"] = [[hunt(name, way, seconds, seed) for seed in range(hunts)] for way in WAYS]
-    results["all"] = [[one for cell in column for one in cell] for column in zip(*results.values(), strict=True)]
+            results[f"{name}: {mistake}"] = [
+                [hunt(name, way, seconds, seed) for seed in range(hunts)] for way in WAYS
+            ]
+    results["all"] = [
+        [one for cell in column for one in cell] for column in zip(*results.values(), strict=True)
+    ]
     rows: list[Row] = [
-        (mistake, *(f"{sum(one[1] for one in cell)} of {len(cell)}, {mean(one[2] for one in cell):.1f} s" for cell in cells))
+        (
+            mistake,
+            *(
+                f"{sum(one[1] for one in cell)} of {len(cell)}, {mean(one[2] for one in cell):.1f} s"
+                for cell in cells
+            ),
+        )
         for mistake, cells in results.items()
     ]
     plain, actions, guided = (sum(one[1] for one in cell) for cell in results["all"])
-    print(table((f"abstract states in {2 * seconds:g} s", *WAYS), states), table(("mistake", *WAYS), rows), sep="\n\n", end="\n\n")
+    print(
+        table((f"abstract states in {2 * seconds:g} s", *WAYS), states),
+        table(("mistake", *WAYS), rows),
+        sep="\n\n",
+        end="\n\n",
+    )
     wins = f"plain randomness succeeds in {plain}, larger random actions in {actions}, and actions that the spec guides in {guided}"
-    page = PAGE.format(answer=f"Of {hunts * len(MISTAKES)} searches, {wins}.", nodes=NODES, seconds=seconds, machine=conditions())
+    page = PAGE.format(
+        answer=f"Of {hunts * len(MISTAKES)} searches, {wins}.",
+        nodes=NODES,
+        seconds=seconds,
+        machine=conditions(),
+    )
     return page, any(failed for found in correct.values() for _, failed, _ in found)
 
 

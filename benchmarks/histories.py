@@ -38,7 +38,10 @@ class Checked:
     def verdicts(self) -> str:
         """The verdicts, for the table."""
         wrong = [f"**{self.wrong} wrong**"] if self.wrong else []
-        return ", ".join([*wrong, *([f"{self.undecided} undecided"] if self.undecided else [])]) or "as known"
+        return (
+            ", ".join([*wrong, *([f"{self.undecided} undecided"] if self.undecided else [])])
+            or "as known"
+        )
 
 
 def simulated(keys: int, faults: bool, seeds: int) -> Checked:

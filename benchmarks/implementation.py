@@ -52,7 +52,10 @@ def measure(scale: int, repeats: int, seconds: float) -> Found:
     def core(of: Core) -> None:
         found.rates[of.name] = cores.rates(of, scale, repeats)
         found.lengths[of.name] = cores.cost_by_length(of, 4_000 // scale)
-        found.memory[of.name] = cores.bytes_per_entry(of, 64_000 // scale), cores.bytes_per_follower(of)
+        found.memory[of.name] = (
+            cores.bytes_per_entry(of, 64_000 // scale),
+            cores.bytes_per_follower(of),
+        )
 
     def compiled_core() -> None:
         with tempfile.TemporaryDirectory() as folder:
@@ -60,7 +63,9 @@ def measure(scale: int, repeats: int, seconds: float) -> Found:
             found.rates["Raft, compiled"] = compiled.rates(Path(folder), scale, repeats)
 
     def peer() -> None:
-        found.peer = {window: pysyncobj_peer.rate(window, seconds) for window in pysyncobj_peer.WINDOWS}
+        found.peer = {
+            window: pysyncobj_peer.rate(window, seconds) for window in pysyncobj_peer.WINDOWS
+        }
 
     def simulated() -> None:
         for keys, faults in ((10, False), (10, True), (1, False), (1, True)):
@@ -78,10 +83,18 @@ def targets(found: Found) -> list[Row]:
     """Each target with its figure."""
     rows: list[Row] = []
     for name, share in (("Raft", 1), ("Multi-Paxos", 2)):
-        for what, least, of in (("one by one", 50_000 // share, "one_by_one"), ("in batches of 64", 800_000 // share, "batches")):
+        for what, least, of in (
+            ("one by one", 50_000 // share, "one_by_one"),
+            ("in batches of 64", 800_000 // share, "batches"),
+        ):
             best = [max(getattr(found.rates[name], of))] if name in found.rates else []
-            rows += target(f"{name} core: at least {least:,} entries/s {what}", [("", f"{rate:,.0f}", rate >= least) for rate in best])
-        growth = [max(found.lengths[name]) / found.lengths[name][0]] if name in found.lengths else []
+            rows += target(
+                f"{name} core: at least {least:,} entries/s {what}",
+                [("", f"{rate:,.0f}", rate >= least) for rate in best],
+            )
+        growth = (
+            [max(found.lengths[name]) / found.lengths[name][0]] if name in found.lengths else []
+        )
         aim = f"{name} core: a step costs no more with 1,000,000 entries than with 1,000"
         rows += target(aim, [("", f"{times:.2f} times at most", times <= 1.5) for times in growth])
     slowest = max((checked.slowest for checked in found.histories), default=0.0)
@@ -92,15 +105,27 @@ def targets(found: Found) -> list[Row]:
 
 def details(found: Found) -> str:
     """All figures, for whoever measures."""
-    best = [(name, *(f"{max(rates):,.0f}" for rates in (r.one_by_one, r.batches, r.alone))) for name, r in found.rates.items()]
+    best = [
+        (name, *(f"{max(rates):,.0f}" for rates in (r.one_by_one, r.batches, r.alone)))
+        for name, r in found.rates.items()
+    ]
     lengths = [(name, *(f"{us:.1f}" for us in costs)) for name, costs in found.lengths.items()]
-    memory = [(name, f"{entry:.0f}", f"{follower:.0f}") for name, (entry, follower) in found.memory.items()]
-    checked = [(j.kind, str(j.histories), f"{j.operations:,}", j.verdicts, f"{j.slowest:.3f}") for j in found.histories]
+    memory = [
+        (name, f"{entry:.0f}", f"{follower:.0f}")
+        for name, (entry, follower) in found.memory.items()
+    ]
+    checked = [
+        (j.kind, str(j.histories), f"{j.operations:,}", j.verdicts, f"{j.slowest:.3f}")
+        for j in found.histories
+    ]
     tables = [
         table(["entries/s", "one by one", "batches of 64", "alone"], best),
         table(["microseconds for an entry", *(f"{n:,} entries" for n in cores.LENGTHS)], lengths),
         table(["bytes", "an entry", "a follower"], memory),
-        table(["PySyncObj, outstanding", "commands/s"], [(f"{window:,}", f"{rate:,.0f}") for window, rate in found.peer.items()]),
+        table(
+            ["PySyncObj, outstanding", "commands/s"],
+            [(f"{window:,}", f"{rate:,.0f}") for window, rate in found.peer.items()],
+        ),
         table(["histories", "how many", "operations, at most", "verdicts", "slowest s"], checked),
     ]
     return "\n\n".join(tables)
@@ -108,11 +133,24 @@ def details(found: Found) -> str:
 
 def render(found: Found, repeats: int) -> str:
     """The section of the page."""
-    rates = [(name, f"{max(r.one_by_one):,.0f}", f"{max(r.batches):,.0f}") for name, r in found.rates.items()]
+    rates = [
+        (name, f"{max(r.one_by_one):,.0f}", f"{max(r.batches):,.0f}")
+        for name, r in found.rates.items()
+    ]
     slowest = max((checked.slowest for checked in found.histories), default=0.0)
     verdicts = ", ".join(sorted({checked.verdicts for checked in found.histories}))
-    checks = f"The slowest check takes {slowest:.2f} s of processor time, and the verdicts are {verdicts}." if verdicts else ""
-    return found.page(_PAGE, {}, repeats=repeats, rates=table(["core", "one by one", "batches of 64"], rates), histories=checks)
+    checks = (
+        f"The slowest check takes {slowest:.2f} s of processor time, and the verdicts are {verdicts}."
+        if verdicts
+        else ""
+    )
+    return found.page(
+        _PAGE,
+        {},
+        repeats=repeats,
+        rates=table(["core", "one by one", "batches of 64"], rates),
+        histories=checks,
+    )
 
 
 def _page(quick: bool) -> tuple[str, bool]:

@@ -16,7 +16,9 @@ from benchmarks.page import ROOT, call, ionian
 
 PAGE = ROOT / "docs" / "simulate-a-cluster.md"
 PICTURE = PAGE.with_name("latency.png")
-TRANSCRIPT = re.compile(r"(?<=^```text\n)\$ ionian (latency[^\n]*)\n.*?(?=^```)", re.DOTALL | re.MULTILINE)
+TRANSCRIPT = re.compile(
+    r"(?<=^```text\n)\$ ionian (latency[^\n]*)\n.*?(?=^```)", re.DOTALL | re.MULTILINE
+)
 OWN = "my-regions.toml"
 
 
@@ -25,15 +27,28 @@ def transcript(page: str, command: str) -> str:
     (own,) = re.findall(r"^```toml\n(.*?)^```", page, re.DOTALL | re.MULTILINE)
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, OWN).write_text(own, encoding="utf-8")
-        printed = call([sys.executable, "-m", "ionian", *shlex.split(command)], f"ionian {command}", folder=folder, COLUMNS="80", PYTHONPATH=str(ROOT))
+        printed = call(
+            [sys.executable, "-m", "ionian", *shlex.split(command)],
+            f"ionian {command}",
+            folder=folder,
+            COLUMNS="80",
+            PYTHONPATH=str(ROOT),
+        )
     lines = [line.rstrip() for line in printed.splitlines()]
     return "\n".join([f"$ ionian {command}", *lines, ""])
 
 
 def main() -> None:
     """Run the page's commands; with `--write`, put their output into the page and draw the picture."""
-    parser = argparse.ArgumentParser(prog="python -m benchmarks.latency", description="Check the output that docs/simulate-a-cluster.md shows.")
-    parser.add_argument("--write", action="store_true", help=f"replace the output in {PAGE.name}, and {PICTURE.name}")
+    parser = argparse.ArgumentParser(
+        prog="python -m benchmarks.latency",
+        description="Check the output that docs/simulate-a-cluster.md shows.",
+    )
+    parser.add_argument(
+        "--write",
+        action="store_true",
+        help=f"replace the output in {PAGE.name}, and {PICTURE.name}",
+    )
     write = parser.parse_args().write
     page = PAGE.read_text(encoding="utf-8")
     made = TRANSCRIPT.sub(lambda found: transcript(page, found[1]), page)
@@ -41,7 +56,21 @@ def main() -> None:
         print("current" if made == page else "not current: run it with --write")
         return
     PAGE.write_text(made, encoding="utf-8")
-    ionian("latency", "--topology", "three-continents", "--nodes", "3", "--nodes", "5", "--nodes", "7", "--crashes", "1", "--plot", str(PICTURE))
+    ionian(
+        "latency",
+        "--topology",
+        "three-continents",
+        "--nodes",
+        "3",
+        "--nodes",
+        "5",
+        "--nodes",
+        "7",
+        "--crashes",
+        "1",
+        "--plot",
+        str(PICTURE),
+    )
     print(f"written: {PAGE}, {PICTURE}")
 
 

@@ -33,7 +33,13 @@ class BenchmarkError(Exception):
 
 
 def call(
-    command: Sequence[str], name: str = "", *, folder: Path | str = ROOT, limit: float | None = None, ends: tuple[int, ...] = (0,), **environment: str
+    command: Sequence[str],
+    name: str = "",
+    *,
+    folder: Path | str = ROOT,
+    limit: float | None = None,
+    ends: tuple[int, ...] = (0,),
+    **environment: str,
 ) -> str:
     """The output of a program, which errors call `name`.
 
@@ -41,11 +47,22 @@ def call(
     """
     name = name or command[0]
     try:
-        done = subprocess.run(command, cwd=folder, env=os.environ | environment, capture_output=True, text=True, check=False, timeout=limit)
+        done = subprocess.run(
+            command,
+            cwd=folder,
+            env=os.environ | environment,
+            capture_output=True,
+            text=True,
+            check=False,
+            timeout=limit,
+        )
     except subprocess.TimeoutExpired:
         raise BenchmarkError(f"{name} did not end within {limit:g} s") from None
     if done.returncode not in ends:
-        last = next((line for line in reversed((done.stdout + done.stderr).splitlines()) if line.strip()), "it said nothing")
+        last = next(
+            (line for line in reversed((done.stdout + done.stderr).splitlines()) if line.strip()),
+            "it said nothing",
+        )
         raise BenchmarkError(f"{name} ended with status {done.returncode}: {last}")
     return done.stdout
 
@@ -56,13 +73,21 @@ def timed(function: Callable[..., Any], *arguments: Any) -> tuple[Any, float]:
     return function(*arguments), time.process_time() - began
 
 
-def ionian(*arguments: str, limit: float | None = None, **environment: str) -> tuple[float, dict[str, Any]]:
+def ionian(
+    *arguments: str, limit: float | None = None, **environment: str
+) -> tuple[float, dict[str, Any]]:
     """Run a command of `ionian`. Returns the seconds from start to exit, and its result as JSON."""
     with tempfile.TemporaryDirectory() as folder:
         report = Path(folder, "report.json")
         began = time.perf_counter()
         command = [sys.executable, "-m", "ionian", *arguments, "--json", str(report)]
-        call(command, f"ionian {' '.join(arguments)}", limit=limit, ends=(0, 1, 3), **{"PYTHONPATH": str(ROOT)} | environment)
+        call(
+            command,
+            f"ionian {' '.join(arguments)}",
+            limit=limit,
+            ends=(0, 1, 3),
+            **{"PYTHONPATH": str(ROOT)} | environment,
+        )
         return time.perf_counter() - began, json.loads(report.read_text(encoding="utf-8"))
 
 
@@ -87,7 +112,11 @@ class Figures:
 
     def page(self, template: str, versions: dict[str, str], **parts: object) -> str:
         """A template with its parts and the machine. The end says what was not measured."""
-        skipped = "\nNot measured:\n\n" + "".join(f"- {reason}\n" for reason in self.skipped) if self.skipped else ""
+        skipped = (
+            "\nNot measured:\n\n" + "".join(f"- {reason}\n" for reason in self.skipped)
+            if self.skipped
+            else ""
+        )
         return template.format(machine=conditions(**versions), **parts) + skipped
 
 
@@ -96,10 +125,20 @@ def machine(**versions: str) -> dict[str, str]:
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
     information = Path("/proc/cpuinfo")
     lines = information.read_text(encoding="utf-8").splitlines() if information.is_file() else []
-    processor = next((line.split(":", 1)[1].strip() for line in lines if line.startswith("model name")), platform.processor() or "unknown")
+    processor = next(
+        (line.split(":", 1)[1].strip() for line in lines if line.startswith("model name")),
+        platform.processor() or "unknown",
+    )
     cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
     system = f"{platform.system()} {platform.machine()}"
-    return {"processor": processor, "cores": str(cores), "memory": f"{memory / 1e9:.1f} GB", "system": system, "Python": platform.python_version(), **versions}
+    return {
+        "processor": processor,
+        "cores": str(cores),
+        "memory": f"{memory / 1e9:.1f} GB",
+        "system": system,
+        "Python": platform.python_version(),
+        **versions,
+    }
 
 
 def conditions(**versions: str) -> str:
@@ -116,7 +155,10 @@ def table(header: Row, rows: Iterable[Row]) -> str:
 
 def target(aim: str, measured: Iterable[tuple[str, str, bool]]) -> list[Row]:
     """The rows of a target. `measured` has what was measured (empty if the aim says it), the figure, and whether it meets the target."""
-    rows = [(f"{aim}: {what}" if what else aim, figure, "met" if met else "**not met**") for what, figure, met in measured]
+    rows = [
+        (f"{aim}: {what}" if what else aim, figure, "met" if met else "**not met**")
+        for what, figure, met in measured
+    ]
     return [*rows] or [(aim, "not measured", "not measured")]
 
 
@@ -137,7 +179,9 @@ def today() -> str:
     return datetime.datetime.now(tz=datetime.UTC).date().isoformat()
 
 
-def publish(file: Path, measure: Callable[[bool], tuple[str, bool]], arguments: Sequence[str] | None = None) -> int:
+def publish(
+    file: Path, measure: Callable[[bool], tuple[str, bool]], arguments: Sequence[str] | None = None
+) -> int:
     """The command line of a benchmark: print its section and, with `--write`, put it into the file.
 
     `measure` returns the section, which begins with its `## heading`, and whether something failed.
@@ -145,7 +189,9 @@ def publish(file: Path, measure: Callable[[bool], tuple[str, bool]], arguments: 
     """
     parser = argparse.ArgumentParser(description=f"Measure the figures of {file.name}.")
     choice = parser.add_mutually_exclusive_group()
-    choice.add_argument("--quick", action="store_true", help="whether the benchmark works, not how fast anything is")
+    choice.add_argument(
+        "--quick", action="store_true", help="whether the benchmark works, not how fast anything is"
+    )
     choice.add_argument("--write", action="store_true", help=f"replace this section of {file.name}")
     asked = parser.parse_args(arguments)
     if LOAD > _QUIET_LOAD:

@@ -26,7 +26,10 @@ def levels(acceptors: int, ballots: int, values: int) -> list[int]:
         for (votes, sent), number in before.items():
             for after, more in _courses(votes, ballot, values):
                 ways[after, sent + more] += number
-    return [sum(number for (_, sent), number in ways.items() if sent == depth) for depth in sorted({sent for _, sent in ways})]
+    return [
+        sum(number for (_, sent), number in ways.items() if sent == depth)
+        for depth in sorted({sent for _, sent in ways})
+    ]
 
 
 def _courses(votes: Votes, ballot: int, values: int) -> Iterator[tuple[Votes, int]]:

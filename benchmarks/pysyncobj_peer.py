@@ -21,7 +21,9 @@ _LONGEST = 60
 
 def missing() -> str:
     """Why PySyncObj does not take part; empty if it does."""
-    return "" if util.find_spec("pysyncobj") else "PySyncObj is not importable (pip install pysyncobj)"
+    return (
+        "" if util.find_spec("pysyncobj") else "PySyncObj is not importable (pip install pysyncobj)"
+    )
 
 
 def version() -> str:
@@ -32,10 +34,15 @@ def version() -> str:
 def rate(window: int, seconds: float, batches: bool = True) -> float:
     """Commands a second of wall time. `window` is the number of outstanding commands; the measurement takes `seconds`."""
     with ExitStack() as sockets:
-        ports = [sockets.enter_context(socket.create_server(("localhost", 0))).getsockname()[1] for _ in range(3)]
+        ports = [
+            sockets.enter_context(socket.create_server(("localhost", 0))).getsockname()[1]
+            for _ in range(3)
+        ]
     with multiprocessing.get_context("spawn").Pool(len(ports)) as pool:
         try:
-            return pool.imap_unordered(partial(_serve, window, seconds, batches, ports), ports).next(_LONGEST + seconds)
+            return pool.imap_unordered(
+                partial(_serve, window, seconds, batches, ports), ports
+            ).next(_LONGEST + seconds)
         except multiprocessing.TimeoutError:
             raise BenchmarkError(f"PySyncObj had no result after {_LONGEST} s") from None
         except Exception as error:
@@ -49,7 +56,15 @@ def _serve(window: int, seconds: float, batches: bool, ports: list[int], own: in
     class Counter(SyncObj):
         def __init__(self) -> None:
             others = [f"localhost:{port}" for port in ports if port != own]
-            super().__init__(f"localhost:{own}", others, SyncObjConf(autoTick=False, appendEntriesUseBatch=batches and window > 1, connectionRetryTime=0.1))
+            super().__init__(
+                f"localhost:{own}",
+                others,
+                SyncObjConf(
+                    autoTick=False,
+                    appendEntriesUseBatch=batches and window > 1,
+                    connectionRetryTime=0.1,
+                ),
+            )
             self.total = 0
 
         @replicated

@@ -21,7 +21,16 @@ from itertools import combinations, product
 from statistics import median
 
 from benchmarks import pysyncobj_peer
-from benchmarks.page import PERFORMANCE, BenchmarkError, Figures, Row, print_targets, publish, table, target
+from benchmarks.page import (
+    PERFORMANCE,
+    BenchmarkError,
+    Figures,
+    Row,
+    print_targets,
+    publish,
+    table,
+    target,
+)
 from benchmarks.replicas import (
     COMMAND,
     ELECTION_TIMEOUT,
@@ -178,7 +187,9 @@ def failover(found: Found) -> None:
             cluster.ask(leader % 3 + 1, "latencies", 1)
             waits.append((time.perf_counter() - began) / ELECTION_TIMEOUT)
             cluster.start(leader)
-    figure = f"median {median(waits):.2f} election timeouts, worst of {len(waits)}: {max(waits):.2f}"
+    figure = (
+        f"median {median(waits):.2f} election timeouts, worst of {len(waits)}: {max(waits):.2f}"
+    )
     found.rows.append(("writes resume after the leader's kill", figure))
     found.aim("writes resume within 2.5 election timeouts", max(waits), max(waits) <= 2.5)
 

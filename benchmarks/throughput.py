@@ -39,10 +39,22 @@ An event is a message, a tick, a command, a disk write, a crash or a restart.
 NODES = 3
 
 
-def simulate(cluster: SimulatedCluster, seconds: int, faulty: bool, seed: int, tracer: TraceLines | None = None) -> Counter[str]:
+def simulate(
+    cluster: SimulatedCluster,
+    seconds: int,
+    faulty: bool,
+    seed: int,
+    tracer: TraceLines | None = None,
+) -> Counter[str]:
     """Simulate five clients that use a register, with all kinds of faults or without any. Counts the events."""
     faults = draw_faults(seed, cluster.ids, seconds * SECOND) if faulty else ()
-    run = Simulation(cluster, Workload(object="decree" if cluster.protocol == "paxos" else "register"), faults, seed, tracer=tracer)
+    run = Simulation(
+        cluster,
+        Workload(object="decree" if cluster.protocol == "paxos" else "register"),
+        faults,
+        seed,
+        tracer=tracer,
+    )
     run.run(seconds * SECOND)
     return Counter(events=run.events)
 
@@ -92,7 +104,12 @@ def traces(nodes: int, seeds: int, seconds: int) -> str:
 def figures(quick: bool) -> Iterator[str]:
     """Measure, line by line."""
     repeats, seeds = (1, 1) if quick else (3, 20)
-    yield rates("raft, simulated", partial(simulate, SimulatedCluster("raft", NODES), 1 if quick else 6, True), 5, repeats)
+    yield rates(
+        "raft, simulated",
+        partial(simulate, SimulatedCluster("raft", NODES), 1 if quick else 6, True),
+        5,
+        repeats,
+    )
     for protocol in PROTOCOLS:
         run = IMPLEMENTATIONS[protocol.replace("-", "_")].simulation
         yield rates(f"{protocol}, with its spec", partial(check, run, NODES), seeds, repeats)

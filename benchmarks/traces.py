@@ -104,7 +104,9 @@ def behind_snapshot(trace: Path, first: int) -> Path:
                 fields[name] = [e + 1 if isinstance(e, int) else [e[0] + 1, e[1]] for e in value]
         return fields
 
-    lines = [json.loads(line, object_hook=moved) for line in trace.read_text().splitlines()[:10_000]]
+    lines = [
+        json.loads(line, object_hook=moved) for line in trace.read_text().splitlines()[:10_000]
+    ]
     path = trace.with_suffix(f".{first}")
     path.write_text("".join(f"{json.dumps(line)}\n" for line in lines))
     return path

@@ -171,7 +171,9 @@ class Campaign(Judged):
     def go(self, seeds: Iterable[int]) -> None:
         """Run the seeds in order, up to the first failure or until interrupted."""
         if self.nodes is not None and self.nodes not in SIZES:
-            raise IonianError(f"--nodes {self.nodes}: {self.subject.name} runs with {SIZES[0]} to {SIZES[-1]} nodes")
+            raise IonianError(
+                f"--nodes {self.nodes}: {self.subject.name} runs with {SIZES[0]} to {SIZES[-1]} nodes"
+            )
         start = time.perf_counter()
         try:
             for seed in seeds:
@@ -179,7 +181,11 @@ class Campaign(Judged):
                 nodes = self.nodes or MIX[seed % len(MIX)]
                 outcome = self.subject.run(seed, nodes)
                 self.sizes[nodes] += outcome.runs
-                self.events, self.steps, self.covered = self.events + outcome.events, self.steps + outcome.steps, self.covered + outcome.covered
+                self.events, self.steps, self.covered = (
+                    self.events + outcome.events,
+                    self.steps + outcome.steps,
+                    self.covered + outcome.covered,
+                )
                 self.seconds = time.perf_counter() - start
                 if self.progress is not None:
                     self.progress(self)
@@ -211,7 +217,11 @@ class Campaign(Judged):
             "seconds": round(self.seconds, 3),
         }
         if self.covered[MONITORED]:
-            found["monitor"] = {"checked": list(PROPERTIES.values()), "runs": self.covered[MONITORED], "not_seen": list(NOT_SEEN)}
+            found["monitor"] = {
+                "checked": list(PROPERTIES.values()),
+                "runs": self.covered[MONITORED],
+                "not_seen": list(NOT_SEEN),
+            }
         if self.covered[HELD] or self.invariant_failures:
             found["invariant"] = {"runs": self.covered[HELD], "failures": self.invariant_failures}
         if self.failure is None:

@@ -44,4 +44,6 @@ class Channel(Protocol):
     @invariant
     def none_is_skipped(self) -> bool:
         """What has arrived and what is on its way are all that was sent."""
-        return all(int(self.got[n, m]) + len(self.net[n, m]) == self.sent[n, m] for n in Node for m in Node)
+        return all(
+            int(self.got[n, m]) + len(self.net[n, m]) == self.sent[n, m] for n in Node for m in Node
+        )

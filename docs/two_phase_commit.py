@@ -101,7 +101,11 @@ class TwoPhaseCommit(Protocol):
     @invariant
     def consistency(self) -> bool:
         """No participant commits while another one aborts."""
-        return not any(self.status[p] == Status.COMMITTED and self.status[q] == Status.ABORTED for p in Participant for q in Participant)
+        return not any(
+            self.status[p] == Status.COMMITTED and self.status[q] == Status.ABORTED
+            for p in Participant
+            for q in Participant
+        )
 
     @action_property
     def finality(self, after: TwoPhaseCommit) -> bool:
@@ -121,4 +125,6 @@ class TwoPhaseCommit(Protocol):
     @witness
     def all_abort_though_one_was_prepared(self) -> bool:
         """A participant can vote and still end in an abort."""
-        return any(p in self.votes for p in Participant) and all(self.status[p] == Status.ABORTED for p in Participant)
+        return any(p in self.votes for p in Participant) and all(
+            self.status[p] == Status.ABORTED for p in Participant
+        )

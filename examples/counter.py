@@ -43,13 +43,17 @@ def answer(replica, words, addresses):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("id", type=int, help="1, 2 or 3; a higher id joins the running cluster")
-    parser.add_argument("--ports", type=int, nargs="+", default=range(7001, 7010), help="of node 1, 2, ...")
+    parser.add_argument(
+        "--ports", type=int, nargs="+", default=range(7001, 7010), help="of node 1, 2, ..."
+    )
     asked = parser.parse_args()
     addresses = {n: f"127.0.0.1:{port}" for n, port in enumerate(asked.ports, 1)}
     members = {n: address for n, address in addresses.items() if n <= max(3, asked.id)}
 
     folder = f"data/{asked.id}"
-    with BlockingReplica(Counter(), id=asked.id, members=members, folder=folder, join=asked.id > 3) as replica:
+    with BlockingReplica(
+        Counter(), id=asked.id, members=members, folder=folder, join=asked.id > 3
+    ) as replica:
         print(f"node {asked.id} runs; {COMMANDS}", flush=True)
         for line in sys.stdin:
             if line.strip() == "quit":

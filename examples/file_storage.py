@@ -47,7 +47,9 @@ class FileStorage(MemoryStorage):
             if method != "header":
                 getattr(super(), method)(*arguments)
             elif arguments != (VERSION, self.owner):
-                raise StorageError(f"{self.path} has version and owner {arguments}, not {VERSION, self.owner}")
+                raise StorageError(
+                    f"{self.path} has version and owner {arguments}, not {VERSION, self.owner}"
+                )
             end += 8 + length
         return end
 
@@ -93,7 +95,13 @@ class FileStorage(MemoryStorage):
     def compact(self, index, data):
         snapshot = super().compact(index, data)
         rest = self.entries(index + 1, self.last_index())
-        self.replace([record("set_hard_state", self.hard_state()), record("restore", snapshot), record("append", rest)])
+        self.replace(
+            [
+                record("set_hard_state", self.hard_state()),
+                record("restore", snapshot),
+                record("append", rest),
+            ]
+        )
         self.file.close()
         self.file = self.path.open("a+b", buffering=0)
         return snapshot

@@ -10,11 +10,26 @@ class Node(Transport):
 
     def __init__(self, name, nodes, disk):
         super().__init__(None, None, [])
-        self.name, self.now, self.sent, self.addresses = name, 0.0, [], {n: Address(n) for n in nodes}
+        self.name, self.now, self.sent, self.addresses = (
+            name,
+            0.0,
+            [],
+            {n: Address(n) for n in nodes},
+        )
         syncobj.monotonicTime = lambda: self.now
-        settings = {"autoTick": False, "appendEntriesBatchSizeBytes": 64, "logCompactionMinEntries": 10**9, "logCompactionMinTime": 10**9}
+        settings = {
+            "autoTick": False,
+            "appendEntriesBatchSizeBytes": 64,
+            "logCompactionMinEntries": 10**9,
+            "logCompactionMinTime": 10**9,
+        }
         conf = SyncObjConf(journalFile=str(disk.folder / "journal"), **settings)
-        self.raft = SyncObj(self.addresses[name], [self.addresses[n] for n in nodes if n != name], conf, transport=self)
+        self.raft = SyncObj(
+            self.addresses[name],
+            [self.addresses[n] for n in nodes if n != name],
+            conf,
+            transport=self,
+        )
 
     def run(self, event, *arguments):
         syncobj.monotonicTime = lambda: self.now  # each node has its own clock
@@ -52,14 +67,26 @@ class Node(Transport):
         shown = {"from": self.name, "to": node.id, "own": m, "kind": "other"}
         match m["type"]:
             case "request_vote":
-                shown |= {"kind": "request_vote", "last_log_index": m["last_log_index"] - 1, "last_log_term": m["last_log_term"]}
+                shown |= {
+                    "kind": "request_vote",
+                    "last_log_index": m["last_log_index"] - 1,
+                    "last_log_term": m["last_log_term"],
+                }
             case "response_vote":
                 shown |= {"kind": "vote_reply", "vote_granted": True}
             case "append_entries" if "entries" in m:
-                shown |= {"kind": "append_entries", "prev_log_index": m["prevLogIdx"] - 1, "prev_log_term": m["prevLogTerm"]}
+                shown |= {
+                    "kind": "append_entries",
+                    "prev_log_index": m["prevLogIdx"] - 1,
+                    "prev_log_term": m["prevLogTerm"],
+                }
                 shown |= {"entries": entries(m["entries"]), "leader_commit": m["commit_index"] - 1}
             case "next_node_idx":
-                shown |= {"kind": "append_reply", "success": m["success"], "match_index": m["next_node_idx"] - 2 if m["success"] else 0}
+                shown |= {
+                    "kind": "append_reply",
+                    "success": m["success"],
+                    "match_index": m["next_node_idx"] - 2 if m["success"] else 0,
+                }
         self.sent.append(shown | {"term": m.get("term", self.term)})
         return True
 

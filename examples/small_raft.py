@@ -35,12 +35,22 @@ class Node:
     # --- Elections
 
     def campaign(self):
-        self.term, self.voted_for, self.role, self.votes = self.term + 1, self.name, "candidate", {self.name}
+        self.term, self.voted_for, self.role, self.votes = (
+            self.term + 1,
+            self.name,
+            "candidate",
+            {self.name},
+        )
         self.start_timer()
         self.count_votes()
         self.save()
         last = len(self.log)
-        return [self.message("request_vote", peer, last_log_index=last, last_log_term=self.term_at(last)) for peer in self.peers]
+        return [
+            self.message(
+                "request_vote", peer, last_log_index=last, last_log_term=self.term_at(last)
+            )
+            for peer in self.peers
+        ]
 
     def on_request_vote(self, candidate, m):
         last = len(self.log)
@@ -67,7 +77,12 @@ class Node:
     def append_entries(self, peer):
         prev = self.next_index[peer] - 1
         entries = self.log[prev : prev + 10]
-        fields = {"prev_log_index": prev, "prev_log_term": self.term_at(prev), "entries": entries, "leader_commit": self.commit_index}
+        fields = {
+            "prev_log_index": prev,
+            "prev_log_term": self.term_at(prev),
+            "entries": entries,
+            "leader_commit": self.commit_index,
+        }
         return self.message("append_entries", peer, **fields)
 
     def on_append_entries(self, leader, m):

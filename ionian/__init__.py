@@ -126,17 +126,29 @@ def __getattr__(name: str) -> Any:
     if name == "__all__":
         return names
     if name not in names:
-        raise AttributeError(f"ionian has no `{name}`; it has {', '.join(sorted([*names, *_RUNTIME]))}")
+        raise AttributeError(
+            f"ionian has no `{name}`; it has {', '.join(sorted([*names, *_RUNTIME]))}"
+        )
     return getattr(importlib.import_module(_PLACES.get(name, "spec.language")), name)
 
 
 def check_packages(only: str | None = None) -> None:
     """Raise ImportError if a package of the user hides one of Ionian's packages with the same name."""
-    for package, part in (("spec", "language"), ("impl", "raft"), ("proofs", "raft.py"), ("conformance", "raft"), ("model_check", "explore")):
+    for package, part in (
+        ("spec", "language"),
+        ("impl", "raft"),
+        ("proofs", "raft.py"),
+        ("conformance", "raft"),
+        ("model_check", "explore"),
+    ):
         if only not in (None, package):
             continue
         found = importlib.util.find_spec(package)
-        where = [] if found is None else list(found.submodule_search_locations or [str(found.origin)])
+        where = (
+            [] if found is None else list(found.submodule_search_locations or [str(found.origin)])
+        )
         if not any((Path(folder) / part).exists() for folder in where):
             hidden = ", ".join(where) or "nothing: is Ionian installed?"
-            raise ImportError(f"Ionian needs its package `{package}`, and Python finds {hidden}; rename yours, or run from another folder")
+            raise ImportError(
+                f"Ionian needs its package `{package}`, and Python finds {hidden}; rename yours, or run from another folder"
+            )

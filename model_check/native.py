@@ -9,6 +9,8 @@ __all__ = ["explore", "explore_depth_first", "explore_for", "source", "walk"]
 explore_depth_first = explore
 
 
-def source(protocol: Protocol, symmetry: bool = False, search: str = "", eager: bool = False) -> str:
+def source(
+    protocol: Protocol, symmetry: bool = False, search: str = "", eager: bool = False
+) -> str:
     """The generated program of a search."""
     return native.source(protocol, symmetry, eager)

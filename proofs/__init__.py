@@ -48,7 +48,9 @@ SHIPPED = OF_THE_PAPERS | {
 
 def shipped_proof(name: str) -> type[Protocol]:
     """The protocol, with its lemmas, of a shipped proof; KeyError for another name."""
-    found: type[Protocol] = getattr(importlib.import_module(f"proofs.{name.replace('-', '_')}"), SHIPPED[name])
+    found: type[Protocol] = getattr(
+        importlib.import_module(f"proofs.{name.replace('-', '_')}"), SHIPPED[name]
+    )
     return found
 
 
@@ -58,4 +60,6 @@ def find_proof(reference: str) -> type[Protocol]:
         return shipped_proof(name)
     if reference.rpartition(":")[0].endswith(".py") or reference.endswith(".py"):
         return find_protocol(reference)
-    raise SpecError(f"unknown proof `{reference}`: write {', '.join(SHIPPED)}, or path/to/file.py:ClassName")
+    raise SpecError(
+        f"unknown proof `{reference}`: write {', '.join(SHIPPED)}, or path/to/file.py:ClassName"
+    )

@@ -68,11 +68,15 @@ def entry(needs: Needs, name: str) -> Entry:
     return Entry(name, says, reason, formula(needs.protocol, name), relations, tuple(removed))
 
 
-def _split(links: list[Link], other: Callable[[Link], str], strong: str, weak: str) -> dict[str, list[Related]]:
+def _split(
+    links: list[Link], other: Callable[[Link], str], strong: str, weak: str
+) -> dict[str, list[Related]]:
     """The lemmas that some step shows to be needed, and the others."""
     needed = _related((other(link), link.obligation.action) for link in links if link.needed)
     shown = {related.name for related in needed}
-    used = _related((other(link), link.obligation.action) for link in links if other(link) not in shown)
+    used = _related(
+        (other(link), link.obligation.action) for link in links if other(link) not in shown
+    )
     return {word: found for word, found in ((strong, needed), (weak, used)) if found}
 
 

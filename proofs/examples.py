@@ -35,7 +35,9 @@ def examples(protocol: type[Protocol]) -> Iterator[Example]:
                 yield Example(sizes, *found)
         if not wanted:
             return
-    raise IonianError(f"{protocol.ir.name}: no small cluster has a state in which all lemmas hold and {', '.join(sorted(wanted))} changes something")
+    raise IonianError(
+        f"{protocol.ir.name}: no small cluster has a state in which all lemmas hold and {', '.join(sorted(wanted))} changes something"
+    )
 
 
 def _example(cluster: Protocol, action: str) -> tuple[State, Step, State] | None:

@@ -22,7 +22,13 @@ from model_check.prove.needs import Link, Needs
 from model_check.prove.obligations import Obligation, Query, obligations_of, untouched
 from model_check.prove.proof import check_provable
 from model_check.prove.prover import Discharge, Limits, Prover, Support
-from model_check.prove.wrong_steps import Question, WrongStep, inherited_steps, steps_file_of, steps_text
+from model_check.prove.wrong_steps import (
+    Question,
+    WrongStep,
+    inherited_steps,
+    steps_file_of,
+    steps_text,
+)
 from proofs import find_proof
 from spec.language import Protocol
 
@@ -52,7 +58,9 @@ class Search:
         self.prover.limits = limits
         return worst if discharged else None
 
-    def support(self, query: Query, obligation: Obligation, known: Support | None) -> tuple[Support, float] | None:
+    def support(
+        self, query: Query, obligation: Obligation, known: Support | None
+    ) -> tuple[Support, float] | None:
         """A quick support from which nothing can be left out, else the quickest; None where there is none."""
         usable = {*self.prover.usable(obligation), *self.prover.encoding.totality}
         if known is not None and set(known) <= usable:
@@ -60,10 +68,15 @@ class Search:
             if seconds is not None and seconds <= QUICK:
                 return known, seconds
         best: tuple[Support, float] | None = None
-        for support in (*self.prover.attempts(query, obligation, known), self.prover.everything(obligation)):
+        for support in (
+            *self.prover.attempts(query, obligation, known),
+            self.prover.everything(obligation),
+        ):
             if self.prover.check(query, support, self.prover.limits.timeout / 2) != z3.unsat:
                 continue
-            for candidate in dict.fromkeys((self.prover.minimal(query, support, PATIENCE), support)):
+            for candidate in dict.fromkeys(
+                (self.prover.minimal(query, support, PATIENCE), support)
+            ):
                 seconds = self.slowest(query, candidate, self.prover.limits.timeout)
                 if seconds is not None and (best is None or seconds < best[1]):
                     best = candidate, seconds
@@ -76,7 +89,11 @@ class Search:
         supports: list[Support] = []
         seconds = 0.0
         queries = self.prover.encoding.queries(obligation)
-        known = hint.support if hint is not None and len(hint.support) == len(queries) else (None,) * len(queries)
+        known = (
+            hint.support
+            if hint is not None and len(hint.support) == len(queries)
+            else (None,) * len(queries)
+        )
         for query, support in zip(queries, known, strict=True):
             found = self.support(query, obligation, support)
             if found is None:
@@ -90,7 +107,11 @@ def worth_keeping(protocol: type[Protocol], outcomes: list[Discharge]) -> list[D
     """The outcomes for a ledger. A proof that extends another keeps only the hints that it needs, and does not inherit."""
     inherited = {obligation: hint.support for obligation, hint in inherited_hints(protocol).items()}
     needless = untouched(protocol) if inherited else frozenset()
-    return [f for f in outcomes if f.obligation not in needless and inherited.get(f.obligation) != f.support]
+    return [
+        f
+        for f in outcomes
+        if f.obligation not in needless and inherited.get(f.obligation) != f.support
+    ]
 
 
 def find_supports(needs: Needs, search: Search) -> list[Discharge]:
@@ -104,7 +125,9 @@ def find_supports(needs: Needs, search: Search) -> list[Discharge]:
         else:
             still_open.append(found)
         if not found.discharged or found.seconds > 1:
-            click.echo(f"{obligation.action}/{obligation.lemma}: {found.result}, {found.seconds:.1f} s, {sum(map(len, found.support))} lemmas")
+            click.echo(
+                f"{obligation.action}/{obligation.lemma}: {found.result}, {found.seconds:.1f} s, {sum(map(len, found.support))} lemmas"
+            )
     return still_open
 
 
@@ -148,8 +171,20 @@ def steps_to_keep(needs: Needs) -> list[WrongStep]:
 
 @click.command()
 @click.argument("spec")
-@click.option("--seeds", type=click.IntRange(min=1), default=1, show_default=True, help="A support must serve with seeds 0, 1, ...")
-@click.option("--seconds", type=click.IntRange(min=0), default=600, show_default=True, help="Processor time for steps and smaller supports.")
+@click.option(
+    "--seeds",
+    type=click.IntRange(min=1),
+    default=1,
+    show_default=True,
+    help="A support must serve with seeds 0, 1, ...",
+)
+@click.option(
+    "--seconds",
+    type=click.IntRange(min=0),
+    default=600,
+    show_default=True,
+    help="Processor time for steps and smaller supports.",
+)
 @click.option("--only-steps", is_flag=True, help="Leave the ledger as it is.")
 def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
     """Search the supports of SPEC's obligations and the steps that need them, and write both files."""
@@ -166,11 +201,15 @@ def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
             write_file(ledger_of(protocol), ledger_text(protocol, outcomes, prover.limits.seed))
         write_file(steps_file_of(protocol), steps_text(protocol, steps_to_keep(needs)))
         links = all_links(needs)
-        click.echo(f"{part}: {sum(link.needed for link in links)} of {len(links)} uses of a lemma are shown to be needed")
+        click.echo(
+            f"{part}: {sum(link.needed for link in links)} of {len(links)} uses of a lemma are shown to be needed"
+        )
     if unused := redundant(protocol, needs.outcomes):
         click.echo(f"redundant (no obligation of another lemma uses them): {', '.join(unused)}")
     if not only_steps:
-        click.echo(f"{ledger_of(protocol)}: {len(needs.outcomes)} of {len(needs.outcomes) + len(still_open)} obligations proved")
+        click.echo(
+            f"{ledger_of(protocol)}: {len(needs.outcomes)} of {len(needs.outcomes) + len(still_open)} obligations proved"
+        )
 
 
 if __name__ == "__main__":

@@ -37,7 +37,8 @@ class PaxosProof(Paxos):
         return promised and (
             not any(self.voted_in(a, c) for a in q for c in Ballot if c < b)
             or any(
-                any(Accepted(a, c, v) in self.accepteds for a in q) and not any(self.voted_in(a, d) for a in q for d in Ballot if c < d if d < b)
+                any(Accepted(a, c, v) in self.accepteds for a in q)
+                and not any(self.voted_in(a, d) for a in q for d in Ballot if c < d if d < b)
                 for c in Ballot
                 if c < b
             )
@@ -60,7 +61,11 @@ class PaxosProof(Paxos):
         Without this lemma, `phase_1b` could report a vote that is not the acceptor's highest one, and
         `promises_report_the_highest` would break.
         """
-        return all(not self.below(self.max_bal[m.acceptor], m.ballot) and self.reaches(self.max_vote[m.acceptor], m.ballot) for m in self.accepteds)
+        return all(
+            not self.below(self.max_bal[m.acceptor], m.ballot)
+            and self.reaches(self.max_vote[m.acceptor], m.ballot)
+            for m in self.accepteds
+        )
 
     @lemma("acceptors")
     def last_vote_was_cast(self) -> bool:
@@ -79,7 +84,9 @@ class PaxosProof(Paxos):
         If two values were proposed in a ballot, both could be chosen. `phase_2a` proposes only in a ballot without a
         proposal. In a real system, each ballot belongs to one leader.
         """
-        return all(m.value == n.value for m in self.accepts for n in self.accepts if m.ballot == n.ballot)
+        return all(
+            m.value == n.value for m in self.accepts for n in self.accepts if m.ballot == n.ballot
+        )
 
     @lemma("proposals")
     def promises_report_votes(self) -> bool:
@@ -87,7 +94,11 @@ class PaxosProof(Paxos):
 
         Without this lemma, `phase_2a` could adopt a value that nobody voted for, and `proposals_are_safe` would break.
         """
-        return all(self.was_cast(m.acceptor, m.highest_vote) and (m.highest_vote is None or m.highest_vote.ballot < m.ballot) for m in self.promises)
+        return all(
+            self.was_cast(m.acceptor, m.highest_vote)
+            and (m.highest_vote is None or m.highest_vote.ballot < m.ballot)
+            for m in self.promises
+        )
 
     @lemma("proposals")
     def promises_report_the_highest(self) -> bool:
@@ -96,7 +107,12 @@ class PaxosProof(Paxos):
         So a leader with the promises of a quorum knows the highest vote of each member below its ballot. `phase_2a` needs
         this to preserve `proposals_are_safe`.
         """
-        return all(self.reaches(m.highest_vote, n.ballot) for m in self.promises for n in self.accepteds if m.acceptor == n.acceptor and n.ballot < m.ballot)
+        return all(
+            self.reaches(m.highest_vote, n.ballot)
+            for m in self.promises
+            for n in self.accepteds
+            if m.acceptor == n.acceptor and n.ballot < m.ballot
+        )
 
     @lemma("proposals")
     def proposals_rest_on_a_quorum(self) -> bool:
@@ -105,7 +121,10 @@ class PaxosProof(Paxos):
         The refinement needs this lemma: when `phase_2b` accepts a proposal, the action `vote_for` of Voting requires such a
         quorum.
         """
-        return all(any(self.shows_safe(q, m.ballot, m.value) for q in quorums(Acceptor)) for m in self.accepts)
+        return all(
+            any(self.shows_safe(q, m.ballot, m.value) for q in quorums(Acceptor))
+            for m in self.accepts
+        )
 
     # --- Safety
 
@@ -117,7 +136,10 @@ class PaxosProof(Paxos):
         in the higher ballot excludes the other value.
         """
         return all(
-            any(not self.at_most(self.max_bal[a], b) and Accepted(a, b, v) not in self.accepteds for a in q)
+            any(
+                not self.at_most(self.max_bal[a], b) and Accepted(a, b, v) not in self.accepteds
+                for a in q
+            )
             for m in self.accepts
             for b in Ballot
             if b < m.ballot

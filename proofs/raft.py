@@ -182,7 +182,8 @@ class RaftProof(RaftLogs):
             for n in Node
             if self.role[n] == Role.LEADER
             for i in self.log[n].indices()
-            if self.log[n][i].term == self.current_term[n] and is_quorum({p for p in Node if p == n or i <= self.match_index[n, p]}, Node)
+            if self.log[n][i].term == self.current_term[n]
+            and is_quorum({p for p in Node if p == n or i <= self.match_index[n, p]}, Node)
             for u in Term
             if self.current_term[n] <= u and self.started(u)
         )
@@ -249,7 +250,12 @@ class RaftProof(RaftLogs):
         A node keeps its commit index when it enters a later term. Without this lemma, every step that raises a node's term
         could break `nodes_know_commit_points`.
         """
-        return all(self.commit_point[t].index <= self.commit_point[u].index for t in Term for u in Term if t <= u)
+        return all(
+            self.commit_point[t].index <= self.commit_point[u].index
+            for t in Term
+            for u in Term
+            if t <= u
+        )
 
     @lemma("commitment")
     def commit_points_are_justified(self) -> bool:
@@ -262,8 +268,19 @@ class RaftProof(RaftLogs):
             self.commit_point[t].term <= t
             and self.commit_point[t].index <= self.commit_point[self.commit_point[t].term].index
             and self.commit_point[t].index <= self.commit_point[t].by
-            and self.has(self.leader_log[self.commit_point[t].term], self.commit_point[t].by, self.commit_point[t].term)
-            and is_quorum({v for v in Node if self.commit_point[t].by <= self.acked[v, self.commit_point[t].term]}, Node)
+            and self.has(
+                self.leader_log[self.commit_point[t].term],
+                self.commit_point[t].by,
+                self.commit_point[t].term,
+            )
+            and is_quorum(
+                {
+                    v
+                    for v in Node
+                    if self.commit_point[t].by <= self.acked[v, self.commit_point[t].term]
+                },
+                Node,
+            )
             for t in Term
             if self.commit_point[t].index > 0
         )
@@ -290,7 +307,11 @@ class RaftProof(RaftLogs):
         This leads from an entry to a commit point. By `commit_points_ordered`, the commit points of all later terms cover the
         entry too (`later_leaders_have_committed`).
         """
-        return all(self.started(self.commit_terms[i]) and i <= self.commit_point[self.commit_terms[i]].index for i in self.commit_terms.indices())
+        return all(
+            self.started(self.commit_terms[i])
+            and i <= self.commit_point[self.commit_terms[i]].index
+            for i in self.commit_terms.indices()
+        )
 
     @lemma("commitment")
     def later_leaders_have_committed(self) -> bool:
@@ -350,7 +371,8 @@ class RaftProof(RaftLogs):
             for n in Node
             if self.role[n] == Role.LEADER
             for i in self.log[n].indices()
-            if self.log[n][i].term == self.current_term[n] and is_quorum({p for p in Node if p == n or i <= self.match_index[n, p]}, Node)
+            if self.log[n][i].term == self.current_term[n]
+            and is_quorum({p for p in Node if p == n or i <= self.match_index[n, p]}, Node)
             for k in self.committed.indices()
             for t in Term
             if k <= i and self.commit_terms[k] == t
@@ -363,7 +385,9 @@ class RaftProof(RaftLogs):
         So everything that a node has applied was committed in its current term or an earlier one. By
         `leaders_have_what_is_committed`, the leaders that the node will follow have these entries (`append_entries_keep_committed`).
         """
-        return all(self.commit_index[n] <= self.commit_point[self.current_term[n]].index for n in Node)
+        return all(
+            self.commit_index[n] <= self.commit_point[self.current_term[n]].index for n in Node
+        )
 
     @lemma("commitment")
     def append_entries_know_commit_points(self) -> bool:

@@ -23,7 +23,12 @@ class RaftLogs(RaftHistory):
         A node never returns to an earlier term (section 5.1), so `timeout` enters a term in which the node has not voted yet.
         Without this lemma, its vote for itself could be its second vote in the term, and `one_vote_per_term` would break.
         """
-        return all(x.term > 0 and x.term <= self.current_term[x.voter] and x.term <= self.current_term[x.candidate] for x in self.votes)
+        return all(
+            x.term > 0
+            and x.term <= self.current_term[x.voter]
+            and x.term <= self.current_term[x.candidate]
+            for x in self.votes
+        )
 
     @lemma("terms and votes")
     def one_vote_per_term(self) -> bool:
@@ -32,7 +37,12 @@ class RaftLogs(RaftHistory):
         The root of the proof (section 5.2). Two quorums always share a node. If this node could vote twice in a term, both
         quorums could elect a leader, and `election_safety` would break.
         """
-        return all(x.candidate == y.candidate for x in self.votes for y in self.votes if x.term == y.term and x.voter == y.voter)
+        return all(
+            x.candidate == y.candidate
+            for x in self.votes
+            for y in self.votes
+            if x.term == y.term and x.voter == y.voter
+        )
 
     @lemma("terms and votes")
     def vote_is_remembered(self) -> bool:
@@ -42,7 +52,11 @@ class RaftLogs(RaftHistory):
         would break. This is why Figure 2 keeps `voted_for` on stable storage. A restart without stable
         storage loses the term, too, so it breaks `votes_within_terms` instead of this lemma.
         """
-        return all(self.voted_for[x.voter] == x.candidate for x in self.votes if x.term == self.current_term[x.voter])
+        return all(
+            self.voted_for[x.voter] == x.candidate
+            for x in self.votes
+            if x.term == self.current_term[x.voter]
+        )
 
     @lemma("terms and votes")
     def remembered_vote_was_cast(self) -> bool:
@@ -52,7 +66,12 @@ class RaftLogs(RaftHistory):
         Otherwise `handle_request_vote` could add a vote after the node's log has changed, and `choosable_is_in_candidates`
         would break.
         """
-        return all(Vote(self.current_term[n], n, c) in self.votes for n in Node for c in Node if self.voted_for[n] == c)
+        return all(
+            Vote(self.current_term[n], n, c) in self.votes
+            for n in Node
+            for c in Node
+            if self.voted_for[n] == c
+        )
 
     @lemma("terms and votes")
     def requests_within_terms(self) -> bool:
@@ -61,7 +80,9 @@ class RaftLogs(RaftHistory):
         A node votes only on a RequestVote, so `votes_within_terms` needs this lemma. It also shows that no old RequestVote
         has the new term that a candidate enters by `timeout` (`requests_show_the_log`).
         """
-        return all(m.term > 0 and m.term <= self.current_term[m.candidate] for m in self.vote_requests)
+        return all(
+            m.term > 0 and m.term <= self.current_term[m.candidate] for m in self.vote_requests
+        )
 
     @lemma("terms and votes")
     def grants_are_votes(self) -> bool:
@@ -70,7 +91,11 @@ class RaftLogs(RaftHistory):
         `handle_vote_reply` counts replies. Without this lemma, a candidate could count a vote that nobody cast, and
         `counted_votes_were_cast` would break (Figure 2, RequestVote RPC, results).
         """
-        return all(Vote(m.term, m.voter, m.candidate) in self.votes for m in self.vote_replies if m.vote_granted)
+        return all(
+            Vote(m.term, m.voter, m.candidate) in self.votes
+            for m in self.vote_replies
+            if m.vote_granted
+        )
 
     @lemma("terms and votes")
     def counted_votes_were_cast(self) -> bool:
@@ -79,7 +104,12 @@ class RaftLogs(RaftHistory):
         `become_leader` relies on this count. Without this lemma, a node could become leader without the votes of a quorum,
         and `leaders_were_elected` would break.
         """
-        return all(Vote(self.current_term[n], v, n) in self.votes for n in Node if self.role[n] == Role.CANDIDATE for v in self.votes_granted[n])
+        return all(
+            Vote(self.current_term[n], v, n) in self.votes
+            for n in Node
+            if self.role[n] == Role.CANDIDATE
+            for v in self.votes_granted[n]
+        )
 
     @lemma("terms and votes")
     def leaders_were_elected(self) -> bool:
@@ -88,7 +118,10 @@ class RaftLogs(RaftHistory):
         Two leaders of one term would have two quorums of votes. The quorums share a node, and this node would have voted
         twice. With `one_vote_per_term`, this gives `election_safety` (section 5.2).
         """
-        return all(is_quorum({v for v in Node if Vote(x.term, v, x.node) in self.votes}, Node) for x in self.leaders)
+        return all(
+            is_quorum({v for v in Node if Vote(x.term, v, x.node) in self.votes}, Node)
+            for x in self.leaders
+        )
 
     @lemma("terms and votes")
     def leaders_within_terms(self) -> bool:
@@ -105,7 +138,11 @@ class RaftLogs(RaftHistory):
         This connects the role of a node with the history variable `leaders`. `append_entries` needs it to show that every
         AppendEntries comes from the leader of its term (`append_entries_come_from_leaders`).
         """
-        return all(Leadership(self.current_term[n], n) in self.leaders for n in Node if self.role[n] == Role.LEADER)
+        return all(
+            Leadership(self.current_term[n], n) in self.leaders
+            for n in Node
+            if self.role[n] == Role.LEADER
+        )
 
     @lemma("terms and votes")
     def candidate_not_elected(self) -> bool:
@@ -114,7 +151,11 @@ class RaftLogs(RaftHistory):
         By `one_vote_per_term`, a second winner of a term would be the same node as the first. This lemma excludes that case,
         so `winner_is_first` follows.
         """
-        return all(Leadership(self.current_term[n], n) not in self.leaders for n in Node if self.role[n] == Role.CANDIDATE)
+        return all(
+            Leadership(self.current_term[n], n) not in self.leaders
+            for n in Node
+            if self.role[n] == Role.CANDIDATE
+        )
 
     @lemma("terms and votes")
     def winner_is_first(self) -> bool:
@@ -124,7 +165,11 @@ class RaftLogs(RaftHistory):
         entries, messages and acknowledgements refer to it (`logs_follow_leaders`, `append_entries_are_slices`,
         `acked_within_leader_log`).
         """
-        return all(not self.started(self.current_term[n]) for n in Node if self.role[n] == Role.CANDIDATE and is_quorum(self.votes_granted[n], Node))
+        return all(
+            not self.started(self.current_term[n])
+            for n in Node
+            if self.role[n] == Role.CANDIDATE and is_quorum(self.votes_granted[n], Node)
+        )
 
     # --- Shape of logs
 
@@ -135,7 +180,9 @@ class RaftLogs(RaftHistory):
         `become_leader` makes the node's log the log of the new term. Without this lemma, this log could contain entries of a
         later term, and `leader_log_terms_ordered` would break.
         """
-        return all(self.log[n][i].term <= self.current_term[n] for n in Node for i in self.log[n].indices())
+        return all(
+            self.log[n][i].term <= self.current_term[n] for n in Node for i in self.log[n].indices()
+        )
 
     @lemma("log shape")
     def leader_log_terms_ordered(self) -> bool:
@@ -147,7 +194,11 @@ class RaftLogs(RaftHistory):
         return all(
             self.leader_log[t][i].term > 0
             and self.leader_log[t][i].term <= t
-            and all(self.leader_log[t][j].term <= self.leader_log[t][i].term for j in self.leader_log[t].indices() if j < i)
+            and all(
+                self.leader_log[t][j].term <= self.leader_log[t][i].term
+                for j in self.leader_log[t].indices()
+                if j < i
+            )
             for t in Term
             for i in self.leader_log[t].indices()
         )
@@ -171,7 +222,11 @@ class RaftLogs(RaftHistory):
         of one leader up to this index. `handle_append_entries` preserves the lemma because it stores a slice of a leader's
         log.
         """
-        return all(self.agrees(self.log[n], self.leader_log[self.log[n][i].term], i) for n in Node for i in self.log[n].indices())
+        return all(
+            self.agrees(self.log[n], self.leader_log[self.log[n][i].term], i)
+            for n in Node
+            for i in self.log[n].indices()
+        )
 
     @lemma("one log per term")
     def leader_logs_follow_leaders(self) -> bool:
@@ -180,7 +235,11 @@ class RaftLogs(RaftHistory):
         An AppendEntries may also carry entries of earlier terms. Without this lemma, a follower that stores them in
         `handle_append_entries` could break `logs_follow_leaders`.
         """
-        return all(self.agrees(self.leader_log[t], self.leader_log[self.leader_log[t][i].term], i) for t in Term for i in self.leader_log[t].indices())
+        return all(
+            self.agrees(self.leader_log[t], self.leader_log[self.leader_log[t][i].term], i)
+            for t in Term
+            for i in self.leader_log[t].indices()
+        )
 
     @lemma("one log per term")
     def leader_has_its_log(self) -> bool:
@@ -189,7 +248,11 @@ class RaftLogs(RaftHistory):
         `client_request` extends both logs in the same way (Leader Append-Only, section 5.3). `append_entries` sends a slice
         of the node's log, which is then also a slice of `leader_log`.
         """
-        return all(self.log[n] == self.leader_log[self.current_term[n]] for n in Node if self.role[n] == Role.LEADER)
+        return all(
+            self.log[n] == self.leader_log[self.current_term[n]]
+            for n in Node
+            if self.role[n] == Role.LEADER
+        )
 
     # --- Messages
 
@@ -223,7 +286,13 @@ class RaftLogs(RaftHistory):
         So the consistency check of `handle_append_entries` compares the follower's entry with the leader's entry (Figure 2,
         receiver rule 2). Without this lemma, `append_entries_follow_on` would fail, and `logs_follow_leaders` would break.
         """
-        return all(m.prev_log_term == (Term(0) if m.prev_log_index == 0 else self.leader_log[m.term][m.prev_log_index].term) for m in self.append_requests)
+        return all(
+            m.prev_log_term
+            == (
+                Term(0) if m.prev_log_index == 0 else self.leader_log[m.term][m.prev_log_index].term
+            )
+            for m in self.append_requests
+        )
 
     @lemma("messages")
     def requests_show_the_log(self) -> bool:
@@ -233,7 +302,8 @@ class RaftLogs(RaftHistory):
         lemma, a node could vote for a log that the candidate does not have, and `grants_keep_choosable` would fail.
         """
         return all(
-            m.last_log_index == self.log[m.candidate].last and m.last_log_term == self.last_term(m.candidate)
+            m.last_log_index == self.log[m.candidate].last
+            and m.last_log_term == self.last_term(m.candidate)
             for m in self.vote_requests
             if self.role[m.candidate] == Role.CANDIDATE and m.term == self.current_term[m.candidate]
         )
@@ -266,7 +336,11 @@ class RaftLogs(RaftHistory):
         A leader learns from replies which node has which entries. A reply may come late, but `acked` never decreases, so
         `handle_append_reply` preserves `matches_are_acknowledged`.
         """
-        return all(m.match_index <= self.acked[m.follower, m.term] for m in self.append_replies if m.success)
+        return all(
+            m.match_index <= self.acked[m.follower, m.term]
+            for m in self.append_replies
+            if m.success
+        )
 
     @lemma("acknowledgements")
     def matches_are_acknowledged(self) -> bool:
@@ -275,7 +349,12 @@ class RaftLogs(RaftHistory):
         `advance_commit` counts `match_index`. Without this lemma, it could count a node that never had the entry, and
         `commit_points_are_justified` would break (section 5.3; Figure 2, Leaders).
         """
-        return all(self.match_index[n, p] <= self.acked[p, self.current_term[n]] for n in Node if self.role[n] == Role.LEADER for p in Node)
+        return all(
+            self.match_index[n, p] <= self.acked[p, self.current_term[n]]
+            for n in Node
+            if self.role[n] == Role.LEADER
+            for p in Node
+        )
 
     @lemma("acknowledgements")
     def leader_holds_its_log(self) -> bool:
@@ -284,4 +363,8 @@ class RaftLogs(RaftHistory):
         `advance_commit` always counts the leader itself. Without this lemma, the quorum could be one node short, and
         `commit_points_are_justified` would break.
         """
-        return all(self.log[n].last <= self.acked[n, self.current_term[n]] for n in Node if self.role[n] == Role.LEADER)
+        return all(
+            self.log[n].last <= self.acked[n, self.current_term[n]]
+            for n in Node
+            if self.role[n] == Role.LEADER
+        )

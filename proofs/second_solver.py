@@ -25,7 +25,12 @@ from spec.language import IonianError, Protocol
 SECONDS = 30.0
 """How long each strategy may think about one query."""
 
-STRATEGIES: tuple[tuple[str, ...], ...] = (("finite-model-find",), (), ("full-saturate-quant",), ("nl-cov",))
+STRATEGIES: tuple[tuple[str, ...], ...] = (
+    ("finite-model-find",),
+    (),
+    ("full-saturate-quant",),
+    ("nl-cov",),
+)
 """cvc5's options, tried in turn until one decides. Instances for the elements of a small model are soon all that a refutation takes.
 The last one is for products of real numbers."""
 
@@ -53,7 +58,9 @@ def ask(text: str, options: tuple[str, ...], seconds: float) -> str:
     try:
         import cvc5  # noqa: PLC0415  # an optional extra
     except ImportError:
-        raise IonianError("cvc5 is not installed; write: pip install -e '.[second-solver]'") from None
+        raise IonianError(
+            "cvc5 is not installed; write: pip install -e '.[second-solver]'"
+        ) from None
     terms = cvc5.TermManager()
     solver = cvc5.Solver(terms)
     solver.setOption("tlimit-per", str(int(seconds * 1000)))
@@ -80,7 +87,13 @@ def opinions(protocol: type[Protocol], seconds: float = SECONDS) -> Iterator[Opi
                 answer = ask(script(prover, query, known[obligation][path], order), options, limit)
                 if answer != "unknown":
                     break
-            yield Opinion(obligation, path, answer, time.process_time() - began, " ".join(options) or "default")
+            yield Opinion(
+                obligation,
+                path,
+                answer,
+                time.process_time() - began,
+                " ".join(options) or "default",
+            )
 
 
 def table(found: dict[str, list[Opinion]], options: str = "") -> str:
@@ -99,11 +112,16 @@ def table(found: dict[str, list[Opinion]], options: str = "") -> str:
     ]
     for name, all_ in found.items():
         count = {a: sum(o.answer == a for o in all_) for a in ("unsat", "sat", "unknown")}
-        lines.append(f"| {name} | {len(all_)} | {count['unsat']} | {count['sat']} | {count['unknown']} |")
+        lines.append(
+            f"| {name} | {len(all_)} | {count['unsat']} | {count['sat']} | {count['unknown']} |"
+        )
     open_ = [(name, o) for name, all_ in found.items() for o in all_ if o.answer != "unsat"]
     if open_:
         lines += ["", "| proof | action | lemma | path | answer |", "|---|---|---|---|---|"]
-        lines += [f"| {n} | {o.obligation.action} | {o.obligation.lemma} | {o.path} | {o.answer} |" for n, o in open_]
+        lines += [
+            f"| {n} | {o.obligation.action} | {o.obligation.lemma} | {o.path} | {o.answer} |"
+            for n, o in open_
+        ]
     return "\n".join([*lines, ""])
 
 
@@ -116,7 +134,10 @@ def main(deployed: bool) -> None:
         page = table({proof.ir.name: list(opinions(proof))}, " --deployed")
         (Path(__file__).parent / "deployed" / "second-solver.md").write_text(page, encoding="utf-8")
         return
-    found = {protocol.ir.name: list(opinions(protocol)) for protocol in (*PROOFS.values(), shipped_proof("multi-paxos"))}
+    found = {
+        protocol.ir.name: list(opinions(protocol))
+        for protocol in (*PROOFS.values(), shipped_proof("multi-paxos"))
+    }
     Path(__file__).with_name("second-solver.md").write_text(table(found), encoding="utf-8")
 
 

@@ -30,7 +30,9 @@ def supports(protocol: type[Protocol]) -> dict[Obligation, tuple[Support, ...]]:
     """What each obligation of a proof uses, by its ledger; IonianError where there is none."""
     found = read_ledger(protocol)
     if not found:
-        raise IonianError(f"{ledger_of(protocol)}: no ledger found; write it with `python -m proofs.ledger`")
+        raise IonianError(
+            f"{ledger_of(protocol)}: no ledger found; write it with `python -m proofs.ledger`"
+        )
     return {obligation: hint.support for obligation, hint in found.items()}
 
 

@@ -24,7 +24,16 @@ class AnyRaft(DeployedRaft):
         require(prev <= last)
         require(last <= self.log[n].last)
         require(commit <= self.commit_index[n])
-        self.append_requests |= {AppendEntries(self.current_term[n], n, prev, self.term_at(n, prev), self.log[n].window(prev, last), commit)}
+        self.append_requests |= {
+            AppendEntries(
+                self.current_term[n],
+                n,
+                prev,
+                self.term_at(n, prev),
+                self.log[n].window(prev, last),
+                commit,
+            )
+        }
 
     @action("{n} refuses an AppendEntries")
     def refuse(self, n: Node) -> None:
@@ -34,7 +43,15 @@ class AnyRaft(DeployedRaft):
     @action("{n} acknowledges entries up to {i}")
     def acknowledge_less(self, n: Node, i: Index) -> None:
         """Node n acknowledges fewer entries than it holds."""
-        require(any(m.follower == n and m.term == self.current_term[n] and m.success and i <= m.match_index for m in self.append_replies))
+        require(
+            any(
+                m.follower == n
+                and m.term == self.current_term[n]
+                and m.success
+                and i <= m.match_index
+                for m in self.append_replies
+            )
+        )
         self.append_replies |= {AppendReply(self.current_term[n], n, True, i)}
 
     @action("{n} restarts with commit index {i}")
@@ -61,7 +78,11 @@ class AnyRaft(DeployedRaft):
         require(self.role[n] != Role.LEADER)
         require(Index(0) < last)
         require(last <= self.commit_index[n])
-        self.append_requests |= {AppendEntries(self.current_term[n], n, Index(0), Term(0), self.log[n].window(Index(0), last), last)}
+        self.append_requests |= {
+            AppendEntries(
+                self.current_term[n], n, Index(0), Term(0), self.log[n].window(Index(0), last), last
+            )
+        }
 
     @action("{n} stands for election in term {self.current_term[n]}, without its own vote")
     def stand_without_vote(self, n: Node) -> None:
@@ -69,7 +90,9 @@ class AnyRaft(DeployedRaft):
         require(self.role[n] != Role.LEADER)
         self.observe_term(n, self.current_term[n] + 1)
         self.role[n] = Role.CANDIDATE
-        self.vote_requests |= {RequestVote(self.current_term[n], n, self.log[n].last, self.last_term(n))}
+        self.vote_requests |= {
+            RequestVote(self.current_term[n], n, self.log[n].last, self.last_term(n))
+        }
 
     @action("{n} votes for itself")
     def vote_for_itself(self, n: Node) -> None:

@@ -6,7 +6,18 @@ chosen values. Everything below it is correct because it refines this.
 
 from __future__ import annotations
 
-from spec.language import Protocol, Scope, Set, Sort, action, action_property, invariant, may_end, require, witness
+from spec.language import (
+    Protocol,
+    Scope,
+    Set,
+    Sort,
+    action,
+    action_property,
+    invariant,
+    may_end,
+    require,
+    witness,
+)
 
 
 class Value(Sort):

@@ -7,7 +7,19 @@ chooses. `spec/multi_paxos.py` refines it.
 from __future__ import annotations
 
 from spec.consensus import Value
-from spec.language import Map, Protocol, Scope, Set, Sort, action, action_property, invariant, may_end, require, witness
+from spec.language import (
+    Map,
+    Protocol,
+    Scope,
+    Set,
+    Sort,
+    action,
+    action_property,
+    invariant,
+    may_end,
+    require,
+    witness,
+)
 
 
 class Slot(Sort):

@@ -12,7 +12,21 @@ from __future__ import annotations
 
 import enum
 
-from spec.language import Map, Option, Protocol, Scope, Set, Sort, action, eventually, is_quorum, lane, leads_to, may_end, require
+from spec.language import (
+    Map,
+    Option,
+    Protocol,
+    Scope,
+    Set,
+    Sort,
+    action,
+    eventually,
+    is_quorum,
+    lane,
+    leads_to,
+    may_end,
+    require,
+)
 
 
 class Node(Sort):
@@ -96,7 +110,9 @@ class Elections(Protocol):
     def commit(self, leader: Node) -> None:
         """The leader knows that a majority has the entry."""
         require(self.role[leader] == Role.LEADER)
-        require(is_quorum({m for m in Node if self.stored[m] and self.role[m] != Role.BEHIND}, Node))
+        require(
+            is_quorum({m for m in Node if self.stored[m] and self.role[m] != Role.BEHIND}, Node)
+        )
         self.committed = True
 
     @action("from now on, {n} times out first")
@@ -112,8 +128,16 @@ class Elections(Protocol):
 
     def lost(self, n: Node) -> bool:
         """Whether there is no leader in the newest term, and node n cannot win an election in it any more."""
-        votes = Set({m for m in Node if self.voted_for[m] == n or (self.voted_for[m] is None and self.as_complete(n, m))})
-        return all(self.role[m] != Role.LEADER for m in Node) and not (self.role[n] == Role.CANDIDATE and is_quorum(votes, Node))
+        votes = Set(
+            {
+                m
+                for m in Node
+                if self.voted_for[m] == n or (self.voted_for[m] is None and self.as_complete(n, m))
+            }
+        )
+        return all(self.role[m] != Role.LEADER for m in Node) and not (
+            self.role[n] == Role.CANDIDATE and is_quorum(votes, Node)
+        )
 
     def one_is_left(self) -> bool:
         """One node times out before all others."""

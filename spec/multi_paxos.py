@@ -99,13 +99,32 @@ class MultiPaxos(Protocol):
         require(m in self.prepares)
         require(self.below(self.max_bal[a], m.ballot))
         self.max_bal[a] = m.ballot
-        self.promises |= Set({Promise(a, m.ballot, s, self.max_vote[a, s] if in_force("report the highest vote") else None) for s in Slot})
+        self.promises |= Set(
+            {
+                Promise(
+                    a,
+                    m.ballot,
+                    s,
+                    self.max_vote[a, s] if in_force("report the highest vote") else None,
+                )
+                for s in Slot
+            }
+        )
 
     @action("ballot {b} proposes {v} for slot {s}")
     def phase_2a(self, b: Ballot, s: Slot, v: Value, q: Quorum[Acceptor]) -> None:
         """The leader of ballot b has promises from quorum q and proposes v for slot s."""
-        require(all(m.ballot != b or m.slot != s for m in self.accepts), rule="one value per ballot and slot")
-        require(all(any(m.acceptor == a and m.ballot == b and m.slot == s for m in self.promises) for a in q), rule="promises from a quorum")
+        require(
+            all(m.ballot != b or m.slot != s for m in self.accepts),
+            rule="one value per ballot and slot",
+        )
+        require(
+            all(
+                any(m.acceptor == a and m.ballot == b and m.slot == s for m in self.promises)
+                for a in q
+            ),
+            rule="promises from a quorum",
+        )
         require(self.safe_by_reports(b, s, v, q), rule="adopt the value of the highest vote")
         self.accepts |= {Accept(b, s, v)}
 
@@ -132,7 +151,11 @@ class MultiPaxos(Protocol):
             self.reports(m, b, s, q)
             and m.highest_vote is not None
             and m.highest_vote.value == v
-            and all(n.highest_vote is not None and n.highest_vote.ballot <= m.highest_vote.ballot for n in self.promises if self.reports(n, b, s, q))
+            and all(
+                n.highest_vote is not None and n.highest_vote.ballot <= m.highest_vote.ballot
+                for n in self.promises
+                if self.reports(n, b, s, q)
+            )
             for m in self.promises
         )
 
@@ -142,19 +165,32 @@ class MultiPaxos(Protocol):
 
     def chosen_in(self, s: Slot, b: Ballot, v: Value) -> bool:
         """Whether a quorum has accepted v in slot s and ballot b."""
-        return any(all(Accepted(a, b, s, v) in self.accepteds for a in q) for q in quorums(Acceptor))
+        return any(
+            all(Accepted(a, b, s, v) in self.accepteds for a in q) for q in quorums(Acceptor)
+        )
 
     @lane
     def summary(self, a: Acceptor) -> str:
         """p1 v2@0 - = promised ballot 1; in the first slot voted for v2 in ballot 0, in the second for nothing."""
         votes = [self.max_vote[a, s] for s in Slot]
         shown = " ".join("-" if v is None else f"{v.value}@{v.ballot}" for v in votes)
-        return ("" if self.max_bal[a] is None else f"p{self.max_bal[a]} ") + (shown if any(votes) else "")
+        return ("" if self.max_bal[a] is None else f"p{self.max_bal[a]} ") + (
+            shown if any(votes) else ""
+        )
 
     @invariant
     def agreement(self) -> bool:
         """At most one value is chosen in a slot."""
-        return all(v == w for s in Slot for v in Value for b in Ballot if self.chosen_in(s, b, v) for w in Value for c in Ballot if self.chosen_in(s, c, w))
+        return all(
+            v == w
+            for s in Slot
+            for v in Value
+            for b in Ballot
+            if self.chosen_in(s, b, v)
+            for w in Value
+            for c in Ballot
+            if self.chosen_in(s, c, w)
+        )
 
     @invariant
     def validity(self) -> bool:
@@ -164,7 +200,13 @@ class MultiPaxos(Protocol):
     @action_property
     def stability(self, after: MultiPaxos) -> bool:
         """What is chosen stays chosen."""
-        return all(after.chosen_in(s, b, v) for s in Slot for b in Ballot for v in Value if self.chosen_in(s, b, v))
+        return all(
+            after.chosen_in(s, b, v)
+            for s in Slot
+            for b in Ballot
+            for v in Value
+            if self.chosen_in(s, b, v)
+        )
 
     @witness
     def every_slot_is_chosen(self) -> bool:
@@ -174,9 +216,20 @@ class MultiPaxos(Protocol):
     @witness
     def a_vote_is_adopted(self) -> bool:
         """A leader proposes a value that an acceptor voted for in an earlier ballot of the same slot."""
-        return any(m.ballot < n.ballot and m.slot == n.slot and m.value == n.value for m in self.accepteds for n in self.accepts)
+        return any(
+            m.ballot < n.ballot and m.slot == n.slot and m.value == n.value
+            for m in self.accepteds
+            for n in self.accepts
+        )
 
     @refines(ConsensusLog)
     def consensus_log(self) -> ConsensusLog:
         """For each slot, the chosen values are those that a quorum accepted in one ballot."""
-        return ConsensusLog.state_of(chosen=Map({s: Set({v for v in Value if any(self.chosen_in(s, b, v) for b in Ballot)}) for s in Slot}))
+        return ConsensusLog.state_of(
+            chosen=Map(
+                {
+                    s: Set({v for v in Value if any(self.chosen_in(s, b, v) for b in Ballot)})
+                    for s in Slot
+                }
+            )
+        )

@@ -11,7 +11,21 @@ from __future__ import annotations
 
 import enum
 
-from spec.language import Map, Option, Protocol, Scope, Sort, action, eventually, is_quorum, lane, leads_to, may_end, require, witness
+from spec.language import (
+    Map,
+    Option,
+    Protocol,
+    Scope,
+    Sort,
+    action,
+    eventually,
+    is_quorum,
+    lane,
+    leads_to,
+    may_end,
+    require,
+    witness,
+)
 from spec.voting import Acceptor
 
 
@@ -90,7 +104,9 @@ class Proposers(Protocol):
         self.answer[a, p] = Answer.ACCEPTED
         for q in Proposer:
             self.answer[a, q] = Answer.REFUSED if self.newer[p, q] else self.answer[a, q]
-        self.chosen = self.chosen or is_quorum({b for b in Acceptor if self.answer[b, p] == Answer.ACCEPTED}, Acceptor)
+        self.chosen = self.chosen or is_quorum(
+            {b for b in Acceptor if self.answer[b, p] == Answer.ACCEPTED}, Acceptor
+        )
 
     @action("only {p} goes on")
     def choose_leader(self, p: Proposer) -> None:
@@ -106,7 +122,9 @@ class Proposers(Protocol):
     def summary(self, a: Acceptor) -> str:
         """p1 = promised to p1's ballot, p1! = accepted its value."""
         marks = {Answer.PROMISED: "", Answer.ACCEPTED: "!"}
-        return " ".join(f"{p}{marks[self.answer[a, p]]}" for p in Proposer if self.answer[a, p] in marks)
+        return " ".join(
+            f"{p}{marks[self.answer[a, p]]}" for p in Proposer if self.answer[a, p] in marks
+        )
 
     @may_end
     def done(self) -> bool:
@@ -116,7 +134,11 @@ class Proposers(Protocol):
     @witness
     def a_proposer_is_stopped(self) -> bool:
         """A proposer has sent its value, and a majority has promised to ignore it."""
-        return any(self.proposed[p] and is_quorum({a for a in Acceptor if self.answer[a, p] == Answer.REFUSED}, Acceptor) for p in Proposer)
+        return any(
+            self.proposed[p]
+            and is_quorum({a for a in Acceptor if self.answer[a, p] == Answer.REFUSED}, Acceptor)
+            for p in Proposer
+        )
 
     @leads_to
     def the_last_one_succeeds(self) -> tuple[bool, bool]:

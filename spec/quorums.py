@@ -23,10 +23,17 @@ def weighted(weights: Iterable[int]) -> QuorumSystem:
 
     def system(size: int) -> tuple[frozenset[int], ...]:
         if len(given) != size:
-            raise ScopeError(f"got {len(given)} weights for {size} members; give one for each member")
+            raise ScopeError(
+                f"got {len(given)} weights for {size} members; give one for each member"
+            )
         if sum(given) <= 0:
             raise ScopeError("the weights must add up to more than 0; give some member a weight")
-        heavy = [frozenset(c) for n in range(1, size + 1) for c in itertools.combinations(range(size), n) if 2 * sum(given[i] for i in c) > sum(given)]
+        heavy = [
+            frozenset(c)
+            for n in range(1, size + 1)
+            for c in itertools.combinations(range(size), n)
+            if 2 * sum(given[i] for i in c) > sum(given)
+        ]
         return tuple(q for q in heavy if not any(other < q for other in heavy))
 
     return system
@@ -47,4 +54,7 @@ def explicit(*quorums: Iterable[int]) -> QuorumSystem:
 def symmetric(system: QuorumSystem, size: int) -> bool:
     """Whether the system stays the same under every permutation of its members."""
     quorums = set(system(size))
-    return all({frozenset(p[i] for i in q) for q in quorums} == quorums for p in itertools.permutations(range(size)))
+    return all(
+        {frozenset(p[i] for i in q) for q in quorums} == quorums
+        for p in itertools.permutations(range(size))
+    )

@@ -107,13 +107,26 @@ class Raft(Protocol):
     default_reductions = frozenset({"symmetry", "eager"})
     leaves_out = "membership changes, snapshots"
     scope_ladder = (
-        Rung(Scope(term=1, index=1), unreduced=True, shows=(
-            "vote once per term", "leader needs a majority of votes", "votes and terms survive a restart",
-        )),
-        Rung(Scope(term=2, index=1), shows=(
-            "ignore stale-term messages", "candidate's log must be up to date", "commit needs a majority",
-            "AppendEntries consistency check", "truncate on conflict", "clamp the leader's commit index",
-        )),
+        Rung(
+            Scope(term=1, index=1),
+            unreduced=True,
+            shows=(
+                "vote once per term",
+                "leader needs a majority of votes",
+                "votes and terms survive a restart",
+            ),
+        ),
+        Rung(
+            Scope(term=2, index=1),
+            shows=(
+                "ignore stale-term messages",
+                "candidate's log must be up to date",
+                "commit needs a majority",
+                "AppendEntries consistency check",
+                "truncate on conflict",
+                "clamp the leader's commit index",
+            ),
+        ),
         Rung(Scope(term=2, index=2)),
         Rung(Scope(node=5, term=2, index=1)),
         Rung(Scope(term=4, index=1), shows=("commit only entries of the current term",)),
@@ -179,7 +192,9 @@ class Raft(Protocol):
         self.role[n] = Role.CANDIDATE
         self.voted_for[n] = n
         self.votes_granted[n] = Set({n})
-        self.vote_requests |= {RequestVote(self.current_term[n], n, self.log[n].last, self.last_term(n))}
+        self.vote_requests |= {
+            RequestVote(self.current_term[n], n, self.log[n].last, self.last_term(n))
+        }
 
     @action("{m.candidate} -> {n}  RequestVote, term {m.term}")
     def handle_request_vote(self, n: Node, m: RequestVote) -> None:
@@ -204,7 +219,9 @@ class Raft(Protocol):
         # A vote cast in an earlier term is not for this election.
         require(m.term >= self.current_term[n], rule="ignore stale-term messages")
         # A later term deposes whoever hears of it; otherwise only a vote granted to a candidate has an effect.
-        require(m.term > self.current_term[n] or (self.role[n] == Role.CANDIDATE and m.vote_granted))
+        require(
+            m.term > self.current_term[n] or (self.role[n] == Role.CANDIDATE and m.vote_granted)
+        )
         self.observe_term(n, m.term)
         if self.role[n] == Role.CANDIDATE:
             self.votes_granted[n] |= {m.voter}
@@ -231,7 +248,9 @@ class Raft(Protocol):
         require(self.role[n] == Role.LEADER)
         self.log[n] = self.log[n].append(Entry(self.current_term[n], v))
 
-    @action("{n} sends AppendEntries: {', '.join(str(e.value) for e in self.log[n].window(self.next_index[n, peer] - 1, last).entries) or 'no entries'}")
+    @action(
+        "{n} sends AppendEntries: {', '.join(str(e.value) for e in self.log[n].window(self.next_index[n, peer] - 1, last).entries) or 'no entries'}"
+    )
     def append_entries(self, n: Node, peer: Node, last: Index) -> None:
         """Leader n sends AppendEntries to a peer: its entries from next_index up to last, or none (section 5.3; Figure 2, Leaders)."""
         require(self.role[n] == Role.LEADER)
@@ -242,9 +261,20 @@ class Raft(Protocol):
         require(prev <= last)
         require(last <= self.log[n].last)
         prev_term = self.term_at(n, prev)
-        self.append_requests |= {AppendEntries(self.current_term[n], n, prev, prev_term, self.log[n].window(prev, last), self.commit_index[n])}
+        self.append_requests |= {
+            AppendEntries(
+                self.current_term[n],
+                n,
+                prev,
+                prev_term,
+                self.log[n].window(prev, last),
+                self.commit_index[n],
+            )
+        }
 
-    @action("{m.leader} -> {n}  AppendEntries, term {m.term}: {', '.join(str(e.value) for e in m.entries.entries) or 'no entries'}")
+    @action(
+        "{m.leader} -> {n}  AppendEntries, term {m.term}: {', '.join(str(e.value) for e in m.entries.entries) or 'no entries'}"
+    )
     def handle_append_entries(self, n: Node, m: AppendEntries) -> None:
         """Node n answers an AppendEntries request (Figure 2, AppendEntries RPC, receiver implementation)."""
         require(m in self.append_requests)
@@ -266,7 +296,9 @@ class Raft(Protocol):
             else:
                 self.append_replies |= {AppendReply(self.current_term[n], n, False, Index(0))}
 
-    @action("{m.follower} -> {n}  {'has entries up to ' + str(m.match_index) if m.success else 'refuses AppendEntries'}")
+    @action(
+        "{m.follower} -> {n}  {'has entries up to ' + str(m.match_index) if m.success else 'refuses AppendEntries'}"
+    )
     def handle_append_reply(self, n: Node, m: AppendReply) -> None:
         """Leader n learns which entries a follower holds, or tries an earlier entry next (section 5.3; Figure 2, Leaders)."""
         require(m in self.append_replies)
@@ -280,13 +312,21 @@ class Raft(Protocol):
         if self.role[n] == Role.LEADER:
             if m.success:
                 # A reply that was overtaken by another one takes nothing back.
-                self.match_index[n, m.follower] = max(self.match_index[n, m.follower], m.match_index)
-                self.next_index[n, m.follower] = max(self.next_index[n, m.follower], m.match_index + 1)
+                self.match_index[n, m.follower] = max(
+                    self.match_index[n, m.follower], m.match_index
+                )
+                self.next_index[n, m.follower] = max(
+                    self.next_index[n, m.follower], m.match_index + 1
+                )
             else:
                 # Try one entry earlier, but nothing that the follower is known to hold.
-                self.next_index[n, m.follower] = max(self.next_index[n, m.follower] - 1, self.match_index[n, m.follower] + 1)
+                self.next_index[n, m.follower] = max(
+                    self.next_index[n, m.follower] - 1, self.match_index[n, m.follower] + 1
+                )
 
-    @action("{n} COMMITS entry {self.commit_index[n]}: {self.log[n][self.commit_index[n]].value} (term {self.log[n][self.commit_index[n]].term})")
+    @action(
+        "{n} COMMITS entry {self.commit_index[n]}: {self.log[n][self.commit_index[n]].value} (term {self.log[n][self.commit_index[n]].term})"
+    )
     def advance_commit(self, n: Node, i: Index) -> None:
         """Leader n commits its next entry, because a majority holds entry i, at or after it (sections 5.3 and 5.4.2; Figure 2, Leaders)."""
         require(self.role[n] == Role.LEADER)
@@ -294,9 +334,15 @@ class Raft(Protocol):
         require(self.commit_index[n] < i)
         require(i <= self.log[n].last)
         # Any later leader needs a vote from a node that holds entry i.
-        require(self.has_quorum(n, Set({p for p in Node if p == n or i <= self.match_index[n, p]})), rule="commit needs a majority")
+        require(
+            self.has_quorum(n, Set({p for p in Node if p == n or i <= self.match_index[n, p]})),
+            rule="commit needs a majority",
+        )
         # An entry of an earlier term may still be overwritten although a majority holds it (Figure 8).
-        require(self.log[n][i].term == self.current_term[n], rule="commit only entries of the current term")
+        require(
+            self.log[n][i].term == self.current_term[n],
+            rule="commit only entries of the current term",
+        )
         self.commit_index[n] = self.commit_index[n] + 1
         if self.committed.last < self.commit_index[n]:
             self.committed = self.committed.append(self.log[n][self.commit_index[n]])
@@ -308,7 +354,11 @@ class Raft(Protocol):
     def restart(self, n: Node) -> None:
         """Node n crashes and restarts with what it had on stable storage: current_term, voted_for and the log."""
         # A follower that knows of nothing committed has nothing to lose.
-        require(self.role[n] != Role.FOLLOWER or self.commit_index[n] > 0 or not in_force("votes and terms survive a restart"))
+        require(
+            self.role[n] != Role.FOLLOWER
+            or self.commit_index[n] > 0
+            or not in_force("votes and terms survive a restart")
+        )
         self.step_down(n)
         self.commit_index[n] = Index(0)
         # Figure 2 has both on stable storage before a node answers: a forgotten vote could be cast again.
@@ -335,7 +385,11 @@ class Raft(Protocol):
 
     def store(self, n: Node, m: AppendEntries) -> None:
         """Store the entries of an AppendEntries request, and its commit index (AppendEntries RPC, receiver rules 3 to 5)."""
-        conflict = first(i for i in m.entries.indices() if i <= self.log[n].last and self.log[n][i].term != m.entries[i].term)
+        conflict = first(
+            i
+            for i in m.entries.indices()
+            if i <= self.log[n].last and self.log[n][i].term != m.entries[i].term
+        )
         if conflict is not None and in_force("truncate on conflict"):
             # An entry of another term, and all that follow it, give way to the leader's (rule 3).
             self.log[n] = self.log[n].splice(conflict, m.entries)
@@ -343,7 +397,9 @@ class Raft(Protocol):
             # Only entries that are not there yet: an old request must not remove later entries (rule 4).
             self.log[n] = self.log[n].extend(m.entries)
         # Beyond the last entry that the request covers, the log may still differ from the leader's (rule 5).
-        covered = m.entries.last if in_force("clamp the leader's commit index") else self.log[n].last
+        covered = (
+            m.entries.last if in_force("clamp the leader's commit index") else self.log[n].last
+        )
         self.commit_index[n] = max(self.commit_index[n], min(m.leader_commit, covered))
 
     def grants_vote(self, n: Node, m: RequestVote) -> bool:
@@ -351,21 +407,30 @@ class Raft(Protocol):
         # A request of an earlier term is for an election that is over.
         timely = m.term == self.current_term[n] or not in_force("ignore stale-term messages")
         # A second vote in a term could elect a second leader.
-        free = self.voted_for[n] is None or self.voted_for[n] == m.candidate or not in_force("vote once per term")
+        free = (
+            self.voted_for[n] is None
+            or self.voted_for[n] == m.candidate
+            or not in_force("vote once per term")
+        )
         # A log that lacks a committed entry loses to any log that has it (section 5.4.1).
         complete = self.up_to_date(n, m) or not in_force("candidate's log must be up to date")
         return timely and free and complete
 
     def up_to_date(self, n: Node, m: RequestVote) -> bool:
         """Whether the candidate's log is at least as up to date as node n's (section 5.4.1)."""
-        return m.last_log_term > self.last_term(n) or (m.last_log_term == self.last_term(n) and m.last_log_index >= self.log[n].last)
+        return m.last_log_term > self.last_term(n) or (
+            m.last_log_term == self.last_term(n) and m.last_log_index >= self.log[n].last
+        )
 
     def follows_on(self, n: Node, m: AppendEntries) -> bool:
         """Whether node n holds the entry before those of the request (AppendEntries RPC, receiver rule 2)."""
         # A log has no gaps, whatever the rules.
         gapless = m.prev_log_index <= self.log[n].last
         # Equal terms at one position mean equal logs up to it (section 5.3, Log Matching, by induction).
-        return gapless and (self.term_at(n, m.prev_log_index) == m.prev_log_term or not in_force("AppendEntries consistency check"))
+        return gapless and (
+            self.term_at(n, m.prev_log_index) == m.prev_log_term
+            or not in_force("AppendEntries consistency check")
+        )
 
     def term_at(self, n: Node, i: Index) -> Term:
         """The term of the entry at a position of node n's log, 0 before the first."""
@@ -430,7 +495,12 @@ class Raft(Protocol):
     @invariant
     def state_machine_safety(self) -> bool:
         """Up to its commit index, a node's log equals the committed log, so no two nodes apply different entries (section 5.4.3)."""
-        return all(i <= self.committed.last and self.log[n][i] == self.committed[i] for n in Node for i in self.log[n].indices() if i <= self.commit_index[n])
+        return all(
+            i <= self.committed.last and self.log[n][i] == self.committed[i]
+            for n in Node
+            for i in self.log[n].indices()
+            if i <= self.commit_index[n]
+        )
 
     # --- Monotonicity
 
@@ -442,12 +512,19 @@ class Raft(Protocol):
     @action_property
     def commit_index_never_decreases(self, after: Raft) -> bool:
         """A node's commit index never decreases, except at a restart (Figure 2, commitIndex)."""
-        return all(self.commit_index[n] <= after.commit_index[n] or (after.commit_index[n] == 0 and after.role[n] == Role.FOLLOWER) for n in Node)
+        return all(
+            self.commit_index[n] <= after.commit_index[n]
+            or (after.commit_index[n] == 0 and after.role[n] == Role.FOLLOWER)
+            for n in Node
+        )
 
     @action_property
     def committed_only_grows(self, after: Raft) -> bool:
         """An entry that a leader has committed stays committed, at the same index."""
-        return all(i <= after.committed.last and after.committed[i] == self.committed[i] for i in self.committed.indices())
+        return all(
+            i <= after.committed.last and after.committed[i] == self.committed[i]
+            for i in self.committed.indices()
+        )
 
     # --- Coherence of the state
 
@@ -460,7 +537,10 @@ class Raft(Protocol):
     def log_terms_ordered(self) -> bool:
         """The terms of a log's entries start at 1 and never decrease."""
         return all(
-            self.log[n][i].term > 0 and all(self.log[n][j].term <= self.log[n][i].term for j in self.log[n].indices() if j < i)
+            self.log[n][i].term > 0
+            and all(
+                self.log[n][j].term <= self.log[n][i].term for j in self.log[n].indices() if j < i
+            )
             for n in Node
             for i in self.log[n].indices()
         )
@@ -499,7 +579,11 @@ class Raft(Protocol):
     @witness
     def a_conflicting_suffix_is_truncated(self, after: Raft) -> bool:
         """A follower replaces an entry by the leader's (section 5.3, Figure 7)."""
-        return any(i > after.log[n].last or after.log[n][i] != self.log[n][i] for n in Node for i in self.log[n].indices())
+        return any(
+            i > after.log[n].last or after.log[n][i] != self.log[n][i]
+            for n in Node
+            for i in self.log[n].indices()
+        )
 
     @witness
     def an_entry_of_an_earlier_term_is_committed(self) -> bool:
@@ -509,24 +593,42 @@ class Raft(Protocol):
     @witness
     def a_leader_is_deposed(self, after: Raft) -> bool:
         """A leader learns of a later term and steps down (section 5.1)."""
-        return any(self.role[n] == Role.LEADER and self.current_term[n] < after.current_term[n] for n in Node)
+        return any(
+            self.role[n] == Role.LEADER and self.current_term[n] < after.current_term[n]
+            for n in Node
+        )
 
     # --- Bounds on a search: each may hide violations and is in force only where the command line names it
 
     @constraint
     def one_candidate_per_term(self) -> bool:
         """In each term at most one node starts an election, so votes are never split."""
-        return all(x.candidate == y.candidate for x in self.vote_requests for y in self.vote_requests if x.term == y.term)
+        return all(
+            x.candidate == y.candidate
+            for x in self.vote_requests
+            for y in self.vote_requests
+            if x.term == y.term
+        )
 
     @constraint
     def elections_are_won(self) -> bool:
         """An election starts only after someone has won every earlier election."""
-        return all(any(w.term == x.term for w in self.leaders) for x in self.vote_requests for y in self.vote_requests if x.term < y.term)
+        return all(
+            any(w.term == x.term for w in self.leaders)
+            for x in self.vote_requests
+            for y in self.vote_requests
+            if x.term < y.term
+        )
 
     @constraint
     def one_vote_for_a_candidate(self) -> bool:
         """A candidate gets one vote besides its own, which is enough in a cluster of three."""
-        return all(x.voter == y.voter for x in self.vote_replies for y in self.vote_replies if x.term == y.term and x.vote_granted and y.vote_granted)
+        return all(
+            x.voter == y.voter
+            for x in self.vote_replies
+            for y in self.vote_replies
+            if x.term == y.term and x.vote_granted and y.vote_granted
+        )
 
     @constraint
     def no_restarts(self) -> bool:
@@ -536,7 +638,9 @@ class Raft(Protocol):
     @constraint
     def only_earlier_entries_are_sent(self) -> bool:
         """Leaders send no entry of their own term, as if they crashed first (as in Figure 8)."""
-        return all(m.entries[i].term < m.term for m in self.append_requests for i in m.entries.indices())
+        return all(
+            m.entries[i].term < m.term for m in self.append_requests for i in m.entries.indices()
+        )
 
     @constraint
     def no_heartbeats_of_new_leaders(self) -> bool:

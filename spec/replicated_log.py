@@ -7,7 +7,20 @@ entries are added, one at a time, and from which nothing is ever taken. `spec/ra
 
 from __future__ import annotations
 
-from spec.language import Ordered, Position, Protocol, Scope, Seq, Sort, action, action_property, invariant, record, require, witness
+from spec.language import (
+    Ordered,
+    Position,
+    Protocol,
+    Scope,
+    Seq,
+    Sort,
+    action,
+    action_property,
+    invariant,
+    record,
+    require,
+    witness,
+)
 
 
 class Value(Sort):

@@ -101,7 +101,8 @@ class Voting(Protocol):
         return promised and (
             not any(self.voted_in(a, c) for a in q for c in Ballot if c < b)
             or any(
-                any(Vote(a, c, v) in self.votes for a in q) and not any(self.voted_in(a, d) for a in q for d in Ballot if c < d and d < b)
+                any(Vote(a, c, v) in self.votes for a in q)
+                and not any(self.voted_in(a, d) for a in q for d in Ballot if c < d and d < b)
                 for c in Ballot
                 if c < b
             )
@@ -120,12 +121,22 @@ class Voting(Protocol):
     @invariant
     def agreement(self) -> bool:
         """At most one value is chosen."""
-        return all(v == w for v in Value for b in Ballot if self.chosen_in(b, v) for w in Value for c in Ballot if self.chosen_in(c, w))
+        return all(
+            v == w
+            for v in Value
+            for b in Ballot
+            if self.chosen_in(b, v)
+            for w in Value
+            for c in Ballot
+            if self.chosen_in(c, w)
+        )
 
     @invariant
     def one_value_per_ballot(self) -> bool:
         """All votes cast in one ballot are for the same value."""
-        return all(x.value == y.value for x in self.votes for y in self.votes if x.ballot == y.ballot)
+        return all(
+            x.value == y.value for x in self.votes for y in self.votes if x.ballot == y.ballot
+        )
 
     @action_property
     def stability(self, after: Voting) -> bool:
@@ -145,4 +156,6 @@ class Voting(Protocol):
     @refines(Consensus)
     def consensus(self) -> Consensus:
         """The chosen values are those for which some quorum voted in one ballot."""
-        return Consensus.state_of(chosen=Set({v for v in Value if any(self.chosen_in(b, v) for b in Ballot)}))
+        return Consensus.state_of(
+            chosen=Set({v for v in Value if any(self.chosen_in(b, v) for b in Ballot)})
+        )

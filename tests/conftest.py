@@ -24,7 +24,13 @@ settings.load_profile("reproducible")
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """How many runs each refinement test draws: hundreds for a look, thousands overnight."""
-    parser.addoption("--refinement-budget", type=int, default=60, metavar="N", help="runs that each refinement test draws (default: 60)")
+    parser.addoption(
+        "--refinement-budget",
+        type=int,
+        default=60,
+        metavar="N",
+        help="runs that each refinement test draws (default: 60)",
+    )
 
 
 def pytest_collection_modifyitems(config, items):

@@ -24,12 +24,24 @@ class Here:
 
     def __init__(self, protocol: Protocol, options: Options, size: int) -> None:
         with patch.object(engine, "Compiled", compiled_once):
-            self.size, self.parts = size, [Part(protocol, options, number, size) for number in range(size)]
+            self.size, self.parts = (
+                size,
+                [Part(protocol, options, number, size) for number in range(size)],
+            )
 
-    def call(self, methods: Sequence[str], arguments: Sequence[tuple[Any, ...]], seconds: float) -> list[Any]:
+    def call(
+        self, methods: Sequence[str], arguments: Sequence[tuple[Any, ...]], seconds: float
+    ) -> list[Any]:
         first, *others = methods
-        answers = [_sent(getattr(part, first)(*_sent(given))) for part, given in zip(self.parts, arguments, strict=True)]
-        return Here.call(self, others, list(zip(*answers, strict=True)), seconds) if others else answers
+        answers = [
+            _sent(getattr(part, first)(*_sent(given)))
+            for part, given in zip(self.parts, arguments, strict=True)
+        ]
+        return (
+            Here.call(self, others, list(zip(*answers, strict=True)), seconds)
+            if others
+            else answers
+        )
 
     def close(self) -> None:
         self.parts = []
@@ -39,19 +51,30 @@ def _sent(value: Any) -> Any:
     return pickle.loads(pickle.dumps(value))
 
 
-def in_parts(protocol: Protocol, options: Options, size: int = 2, fleet: type[Here] = Here) -> Outcome:
+def in_parts(
+    protocol: Protocol, options: Options, size: int = 2, fleet: type[Here] = Here
+) -> Outcome:
     """A search in parts that deals small levels, too."""
     with patch.object(search, "_FEW", 0), patch.object(engine, "Compiled", compiled_once):
-        return search.PartsSearch(protocol, options, lambda of_parts: fleet(protocol, of_parts, size)).run()
+        return search.PartsSearch(
+            protocol, options, lambda of_parts: fleet(protocol, of_parts, size)
+        ).run()
 
 
 @contextmanager
 def without_memory() -> Iterator[None]:
     """After each slice, a saved search forgets all fingerprints but those of the present level; it always keeps its rows on disk."""
-    with patch.object(memory, "held", lambda: 1 << 50), patch.object(memory, "end_above", lambda limit, needed: None):
+    with (
+        patch.object(memory, "held", lambda: 1 << 50),
+        patch.object(memory, "end_above", lambda limit, needed: None),
+    ):
         yield
 
 
 def answer(found: Outcome) -> dict[str, Any]:
     """All of an outcome that does not depend on how it was found."""
-    return {name: getattr(found, name) for name in vars(Outcome()) if name not in ("seconds", "compile_seconds", "memory", "fingerprint_bits", "sample")}
+    return {
+        name: getattr(found, name)
+        for name in vars(Outcome())
+        if name not in ("seconds", "compile_seconds", "memory", "fingerprint_bits", "sample")
+    }

@@ -34,7 +34,13 @@ def interrupted(command: list[str], cache: Path, ready: Callable[[str], bool]) -
         stderr=theirs,
         start_new_session=True,
         cwd=ROOT,
-        env={**os.environ, "PYTHONPATH": str(ROOT), "IONIAN_CACHE_DIR": str(cache), "TERM": "xterm", "COLUMNS": "160"},
+        env={
+            **os.environ,
+            "PYTHONPATH": str(ROOT),
+            "IONIAN_CACHE_DIR": str(cache),
+            "TERM": "xterm",
+            "COLUMNS": "160",
+        },
     )
     os.close(theirs)
     shown, pressed, ends = "", False, time.monotonic() + 120

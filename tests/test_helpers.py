@@ -7,5 +7,9 @@ from pathlib import Path
 
 
 def test_no_two_helpers_share_a_name():
-    names = Counter(path.name for path in Path(__file__).parent.rglob("*.py") if not path.name.startswith("test_") and path.name != "conftest.py")
+    names = Counter(
+        path.name
+        for path in Path(__file__).parent.rglob("*.py")
+        if not path.name.startswith("test_") and path.name != "conftest.py"
+    )
     assert [name for name, times in names.items() if times > 1] == []

@@ -9,7 +9,11 @@ from typing import TypeVar
 T = TypeVar("T")
 
 
-def shrink(moves: list[T], failing: Callable[[list[T]], list[T] | None], kinds: Sequence[Callable[[T], Hashable]] = ()) -> list[T]:
+def shrink(
+    moves: list[T],
+    failing: Callable[[list[T]], list[T] | None],
+    kinds: Sequence[Callable[[T], Hashable]] = (),
+) -> list[T]:
     """Leave out events as long as the run still fails: all of one kind, then halves, quarters and so on.
 
     Args:

@@ -57,20 +57,37 @@ def reason_of(d: RefinementViolation) -> str:
         return _sentence(refusal, d.words)
     if d.reason is not None:
         return name_nodes(_in_words(d.reason.why, d.words))
-    return name_nodes(_in_words(d.differences[0].sentence(d.words), d.words)) if d.differences else "no step of the spec matches the event"
+    return (
+        name_nodes(_in_words(d.differences[0].sentence(d.words), d.words))
+        if d.differences
+        else "no step of the spec matches the event"
+    )
 
 
 def decisive_refusal(d: RefinementViolation) -> Refusal | None:
     """The guard that forbids what the implementation did, if there is one."""
     if d.note:
         return None
-    done = {difference.variable for difference in d.differences if difference.implementation != NOT_SENT}
-    return next((r for r in (*d.refusals, *d.false_helpers) if done & {*_ABOUT.get(r.step.action, ())} and _sentence(r, d.words)), None)
+    done = {
+        difference.variable for difference in d.differences if difference.implementation != NOT_SENT
+    }
+    return next(
+        (
+            r
+            for r in (*d.refusals, *d.false_helpers)
+            if done & {*_ABOUT.get(r.step.action, ())} and _sentence(r, d.words)
+        ),
+        None,
+    )
 
 
 def _in_words(text: str, words: Mapping[str, str]) -> str:
     """Replace the spec's ballots and values in a text by those of the implementation."""
-    text = re.sub(r"\bballot=\d+\b", lambda found: f"ballot={words.get(found[0], found[0].removeprefix('ballot='))}", text)
+    text = re.sub(
+        r"\bballot=\d+\b",
+        lambda found: f"ballot={words.get(found[0], found[0].removeprefix('ballot='))}",
+        text,
+    )
     return re.sub(r"\bv\d+\b", lambda found: words.get(found[0], found[0]), text)
 
 
@@ -89,7 +106,9 @@ def _sentence(r: Refusal, words: Mapping[str, str]) -> str:
         if name not in arguments:
             return read[name].strip("{}")
         value = reduce(getattr, attributes, arguments[name])
-        return words.get(f"ballot={value}" if isinstance(value, Ballot) else show(value), show(value))
+        return words.get(
+            f"ballot={value}" if isinstance(value, Ballot) else show(value), show(value)
+        )
 
     try:
         return name_nodes(re.sub(r"\{([\w.]+)\}", value_of, SENTENCES.get(_rule(r), "")))

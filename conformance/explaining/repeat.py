@@ -65,11 +65,19 @@ class Repetition:
             for number, move in enumerate(moves):
                 name, n, *rest = move
                 if name in ("deliver", "lose"):
-                    move = (name, n, rest[0], self._waiting(n, rest[0])[rest[1] if rest[1:] else 0], any(rest[2:]))
+                    move = (
+                        name,
+                        n,
+                        rest[0],
+                        self._waiting(n, rest[0])[rest[1] if rest[1:] else 0],
+                        any(rest[2:]),
+                    )
                 elif name == "redeliver":
                     move = (name, n, rest[0], self._ever_sent(n, rest[0])[rest[1]])
                 self._begin(Step(number, move))
-                timers = {"resend": self._output, "expire": self._standing} if name == "tick" else {}
+                timers = (
+                    {"resend": self._output, "expire": self._standing} if name == "tick" else {}
+                )
                 before = {timer: effect(n) for timer, effect in timers.items()}
                 getattr(c, name)(n, *rest)
                 for timer, effect in timers.items():
@@ -98,7 +106,9 @@ class Repetition:
                 waiting = self._waiting(sender, receiver)
                 if found := _nearest(waiting, wanted):
                     self._begin(Step(step.number, (name, sender, receiver, found, again)))
-                    getattr(c, name)(sender, receiver, waiting.index(found), *([again] if again else []))
+                    getattr(c, name)(
+                        sender, receiver, waiting.index(found), *([again] if again else [])
+                    )
             case ("redeliver", sender, receiver, wanted):
                 self._write(sender, lambda: _has(self._ever_sent(sender, receiver), wanted))
                 sent = self._ever_sent(sender, receiver)
@@ -129,13 +139,17 @@ class Repetition:
             return "restart", n
         if random.random() < 0.75:
             self._write(n, lambda: False)
-            waiting = [(name, receiver) for receiver in c.hosts for name in self._waiting(n, receiver)]
+            waiting = [
+                (name, receiver) for receiver in c.hosts for name in self._waiting(n, receiver)
+            ]
             if waiting:
                 name, receiver = max(random.choices(waiting, k=2), key=lambda found: found[0][1])
                 return "deliver", n, receiver, name, random.random() < 0.2
         if c.role(n) not in ("", "leader") and random.random() < 0.7:
             return "expire", n
-        return random.choice(["resend", *(name for name in {**c.weights, **c.optional_events()} if hasattr(c, name))]), n
+        return random.choice(
+            ["resend", *(name for name in {**c.weights, **c.optional_events()} if hasattr(c, name))]
+        ), n
 
     def _begin(self, step: Step) -> None:
         """Note a step that is about to happen."""
@@ -185,7 +199,11 @@ def _has(names: list[Name], wanted: Name) -> bool:
 def _nearest(names: list[Name], wanted: Name) -> Name | None:
     """The message of the same kind whose cause is nearest to that of the wanted one."""
     alike = [found for found in names if found[0] is wanted[0]]
-    return min(alike, key=lambda found: (abs(found[1] - wanted[1]), abs(found[2] - wanted[2])), default=None)
+    return min(
+        alike,
+        key=lambda found: (abs(found[1] - wanted[1]), abs(found[2] - wanted[2])),
+        default=None,
+    )
 
 
 def renamed(steps: list[Step], names: dict[int, int | None]) -> list[Step]:

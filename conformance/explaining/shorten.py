@@ -68,7 +68,12 @@ def shorten(failure: Failure, runs: Runs) -> Failure:
         for play in reversed(search.found):
             error, moves = play.replay()
             if type(error) is kind:
-                failure = Failure(error, replace(play, moves=moves), failure.length, finished and play is search.found[-1])
+                failure = Failure(
+                    error,
+                    replace(play, moves=moves),
+                    failure.length,
+                    finished and play is search.found[-1],
+                )
                 break
         if failure.minimal or not finished:
             break
@@ -82,7 +87,10 @@ class _Search:
         self.found, self._kind, self._runs = [play], kind, runs
         self._random = Random(0)
         self._events = self._gained_at = 0
-        self._brisk = {**play.make.brisk, **{name: play.settings[name] for name in play.make.needed}}
+        self._brisk = {
+            **play.make.brisk,
+            **{name: play.settings[name] for name in play.make.needed},
+        }
 
     def go(self) -> None:
         """Descend, vary and polish."""
@@ -93,11 +101,19 @@ class _Search:
             while other is None and self._events < end:
                 other = self._new_run()
         run = self._descend(other or given)
-        while self._events < min(_MOST_EVENTS, self._gained_at + _PATIENCE * (shortest := len(self.found[-1].moves)) ** 2):
-            other = self._new_run() if self._random.random() < 0.1 else self._failing(self._varied(run))
+        while self._events < min(
+            _MOST_EVENTS, self._gained_at + _PATIENCE * (shortest := len(self.found[-1].moves)) ** 2
+        ):
+            other = (
+                self._new_run() if self._random.random() < 0.1 else self._failing(self._varied(run))
+            )
             if other is None:
                 continue
-            if len(other.play.moves) < shortest or other.play.nodes != run.play.nodes or len(other.steps) > len(run.steps) + _SLACK:
+            if (
+                len(other.play.moves) < shortest
+                or other.play.nodes != run.play.nodes
+                or len(other.steps) > len(run.steps) + _SLACK
+            ):
                 other = self._descend(other)
             if len(other.play.moves) <= max(len(run.play.moves), shortest + _SLACK):
                 run = other
@@ -114,7 +130,11 @@ class _Search:
             repetition = Repetition(run.play)
         except Exception:  # settings that do not go together
             return None
-        return _Run(repetition.cluster.play(), repetition.steps) if self._fails(repetition.cluster, lambda: repetition.run(run.steps)) else None
+        return (
+            _Run(repetition.cluster.play(), repetition.steps)
+            if self._fails(repetition.cluster, lambda: repetition.run(run.steps))
+            else None
+        )
 
     @limits_restored()
     def _fails(self, cluster: ScriptedCluster, go: Callable[[], None]) -> bool:
@@ -125,7 +145,9 @@ class _Search:
             go()
         except Exception as error:
             fails = type(error) is self._kind
-        self._events += 10 + cluster.calls + 3 * cluster.requests  # a new cluster takes time, and so does each command of a batch
+        self._events += (
+            10 + cluster.calls + 3 * cluster.requests
+        )  # a new cluster takes time, and so does each command of a batch
         if fails and _size(play := cluster.play()) < _size(self.found[-1]):
             if len(play.moves) < len(self.found[-1].moves):
                 self._gained_at = self._events
@@ -158,16 +180,33 @@ class _Search:
         if steps and steps[-1].move[0] == "recover":
             number, (_, world) = steps[-1]
             yield from [_Run(play, steps[-1:])] if steps[1:] else []
-            yield from (_Run(play, [*steps[:-1], Step(number, ("recover", other))]) for other in world.simpler() if other != world)
-        without = [{o: value for o, value in play.settings.items() if o != name} for name in play.settings if name not in self._brisk]
-        for settings in (self._brisk, *({**play.settings, name: value} for name, value in self._brisk.items()), *without):
+            yield from (
+                _Run(play, [*steps[:-1], Step(number, ("recover", other))])
+                for other in world.simpler()
+                if other != world
+            )
+        without = [
+            {o: value for o, value in play.settings.items() if o != name}
+            for name in play.settings
+            if name not in self._brisk
+        ]
+        for settings in (
+            self._brisk,
+            *({**play.settings, name: value} for name, value in self._brisk.items()),
+            *without,
+        ):
             if settings != play.settings:
                 yield _Run(replace(play, settings=settings), steps)
         nodes = range(1, play.nodes + 1)
         for gone in reversed(nodes if nodes[1:] else ()):
-            smaller = replace(play, nodes=len(nodes) - 1, settings=_settings_without(play.settings, gone))
+            smaller = replace(
+                play, nodes=len(nodes) - 1, settings=_settings_without(play.settings, gone)
+            )
             names: dict[int, int | None] = {n: n - (n > gone) for n in nodes}
-            yield from (_Run(smaller, renamed(steps, names | {gone: instead})) for instead in (None, *nodes[:-1]))
+            yield from (
+                _Run(smaller, renamed(steps, names | {gone: instead}))
+                for instead in (None, *nodes[:-1])
+            )
 
     # --- Varying
 
@@ -182,7 +221,9 @@ class _Search:
             before = steps[start - 1].number if start else 0
             return [Step(before + 1 + number, ("any", random.random())) for number in range(count)]
 
-        match random.choice(["replace", "replace", "move", "move", "rename", "end", "end", "seed", "setting"]):
+        match random.choice(
+            ["replace", "replace", "move", "move", "rename", "end", "end", "seed", "setting"]
+        ):
             case "replace":
                 steps[start:end] = anything(random.randrange(3))
             case "move":
@@ -191,7 +232,10 @@ class _Search:
                 steps[start:start] = moved
             case "rename":
                 nodes, end = range(1, play.nodes + 1), random.choice([end, len(steps)])
-                steps[start:end] = renamed(steps[start:end], dict(zip(nodes, random.sample(nodes, len(nodes)), strict=True)))
+                steps[start:end] = renamed(
+                    steps[start:end],
+                    dict(zip(nodes, random.sample(nodes, len(nodes)), strict=True)),
+                )
             case "end":
                 steps[start:] = anything(len(steps) - start)
             case "seed":
@@ -204,14 +248,23 @@ class _Search:
 
     def _some_settings(self) -> dict[str, Any]:
         random = self._random
-        drawn = {**self._runs.draw_settings(random), **(self.found[0].settings if random.random() < 0.5 else {})}
-        return {name: value for name, value in drawn.items() if name not in ("quorums", "heartbeat_ticks") and random.random() < 0.5} | self._brisk
+        drawn = {
+            **self._runs.draw_settings(random),
+            **(self.found[0].settings if random.random() < 0.5 else {}),
+        }
+        return {
+            name: value
+            for name, value in drawn.items()
+            if name not in ("quorums", "heartbeat_ticks") and random.random() < 0.5
+        } | self._brisk
 
     def _new_run(self) -> _Run | None:
         """A short random run of a small cluster, if it fails."""
         random, shortest = self._random, self.found[-1]
         try:
-            cluster = shortest.make(random.randint(1, shortest.nodes), random.randrange(1000), **self._some_settings())
+            cluster = shortest.make(
+                random.randint(1, shortest.nodes), random.randrange(1000), **self._some_settings()
+            )
         except Exception:  # settings that do not go together
             return None
         chaos = Chaos(cluster, random, self._runs.situations)
@@ -241,4 +294,9 @@ def _settings_without(settings: dict[str, Any], gone: int) -> dict[str, Any]:
     weighted = settings.get("quorums")
     if not isinstance(weighted, Weighted):
         return settings
-    return {**settings, "quorums": Weighted(weighted.weights[: gone - 1] + weighted.weights[gone:], weighted.listed)}
+    return {
+        **settings,
+        "quorums": Weighted(
+            weighted.weights[: gone - 1] + weighted.weights[gone:], weighted.listed
+        ),
+    }

@@ -83,7 +83,13 @@ class RefinementChecker(ABC):
         self.run.back(mark)
         return steps
 
-    def describe_violation(self, event: events.Event, steps: Sequence[Step], differences: Sequence[Difference], note: str) -> RefinementViolation:
+    def describe_violation(
+        self,
+        event: events.Event,
+        steps: Sequence[Step],
+        differences: Sequence[Difference],
+        note: str,
+    ) -> RefinementViolation:
         """Describe an event that the spec does not allow. The checker of a protocol adds what else it knows.
 
         Args:
@@ -100,13 +106,19 @@ class RefinementChecker(ABC):
             differences=differences,
             note=note,
             words=self.legend(),
-            place=place_of_change(self.run.protocol.ir, steps, differences[0].variable) if differences else "",
+            place=place_of_change(self.run.protocol.ir, steps, differences[0].variable)
+            if differences
+            else "",
         )
 
 
 def different_cells(run: Run, mapped: Cells) -> list[Difference]:
     """The cells that have another value in the implementation than in the spec."""
-    return [Difference(name, key_of(keys), run.value(name, *keys), value) for (name, keys), value in mapped.items() if run.peek(name, *keys) != value]
+    return [
+        Difference(name, key_of(keys), run.value(name, *keys), value)
+        for (name, keys), value in mapped.items()
+        if run.peek(name, *keys) != value
+    ]
 
 
 def unknown_messages(run: Run, mark: int, sent: Sent) -> list[Difference]:
@@ -114,16 +126,31 @@ def unknown_messages(run: Run, mark: int, sent: Sent) -> list[Difference]:
 
     A message that only the spec sends is no difference: the network could have lost it.
     """
-    unknown = [Difference(variable, "", NO_MESSAGE, m) for variable, m in sent if m not in run.peek(variable)]
+    unknown = [
+        Difference(variable, "", NO_MESSAGE, m)
+        for variable, m in sent
+        if m not in run.peek(variable)
+    ]
     if not unknown:
         return []
-    expected = [(variable, m) for variable, keys, m in run.added(mark) if not keys and run.protocol.ir.variable(variable).kind != "history"]
-    return unknown + [Difference(variable, "", m, NOT_SENT) for variable, m in expected if (variable, m) not in sent]
+    expected = [
+        (variable, m)
+        for variable, keys, m in run.added(mark)
+        if not keys and run.protocol.ir.variable(variable).kind != "history"
+    ]
+    return unknown + [
+        Difference(variable, "", m, NOT_SENT)
+        for variable, m in expected
+        if (variable, m) not in sent
+    ]
 
 
 def changed_cells(run: Run, mapped: Cells) -> list[str]:
     """The cells that an event changed, from the spec's value before it to the implementation's after it."""
-    return [f"{d.variable}[{d.key}]: {show(d.spec)} -> {show(d.implementation)}" for d in different_cells(run, mapped)]
+    return [
+        f"{d.variable}[{d.key}]: {show(d.spec)} -> {show(d.implementation)}"
+        for d in different_cells(run, mapped)
+    ]
 
 
 def key_of(keys: tuple[Any, ...]) -> str:

@@ -98,10 +98,18 @@ class World:
 
     def __str__(self) -> str:
         """The faults in words."""
-        found = [f"{node_names(self.down)} {'is' if len(self.down) == 1 else 'are'} down"] if self.down else []
+        found = (
+            [f"{node_names(self.down)} {'is' if len(self.down) == 1 else 'are'} down"]
+            if self.down
+            else []
+        )
         found += ["the messages in flight are lost"] if self.in_flight_lost else []
         found += [f"messages from n{self.cut[0]} to n{self.cut[1]} are lost"] if self.cut else []
-        found += [f"messages from n{self.bad_link[0]} to n{self.bad_link[1]} arrive late and twice"] if self.bad_link else []
+        found += (
+            [f"messages from n{self.bad_link[0]} to n{self.bad_link[1]} arrive late and twice"]
+            if self.bad_link
+            else []
+        )
         found += [f"n{self.slow_disk} has a slow disk"] if self.slow_disk else []
         found += [f"n{self.slow_clock} has a slow clock"] if self.slow_clock else []
         return listed(found)
@@ -115,7 +123,14 @@ class World:
 
         down = tuple(sorted({m for n in self.down if (m := names[n]) is not None}))
         slow_disk, slow_clock = (n and names[n] for n in (self.slow_disk, self.slow_clock))
-        return replace(self, down=down, cut=pair(self.cut), bad_link=pair(self.bad_link), slow_disk=slow_disk, slow_clock=slow_clock)
+        return replace(
+            self,
+            down=down,
+            cut=pair(self.cut),
+            bad_link=pair(self.bad_link),
+            slow_disk=slow_disk,
+            slow_clock=slow_clock,
+        )
 
     def simpler(self) -> Iterable[World]:
         """The worlds with fewer faults, the simplest first."""
@@ -125,14 +140,26 @@ class World:
 
 def draw_world(random: Random, cluster: DrivenCluster) -> World:
     """A random world in which the cluster must serve its clients."""
-    ids, config, is_quorum = list(cluster.hosts), next(iter(cluster.hosts.values())).config, _quorums(cluster)
+    ids, config, is_quorum = (
+        list(cluster.hosts),
+        next(iter(cluster.hosts.values())).config,
+        _quorums(cluster),
+    )
     random.shuffle(ids)
-    ids.sort(key=lambda n: (n != leader_of(cluster) and cluster.hosts[n].node is not None) or random.random() < 0.5)  # leaders and crashed nodes first
+    ids.sort(
+        key=lambda n: (
+            (n != leader_of(cluster) and cluster.hosts[n].node is not None) or random.random() < 0.5
+        )
+    )  # leaders and crashed nodes first
     down = tuple(sorted(ids[: random.randint(0, (len(ids) - 1) // 2)]))
     if not is_quorum(frozenset(ids) - {*down}):
         down = ()
     up = [n for n in ids if n not in down]
-    world: dict[str, Any] = {"down": down, "late": bool(down) and random.random() < 0.5, "in_flight_lost": random.random() < 0.5}
+    world: dict[str, Any] = {
+        "down": down,
+        "late": bool(down) and random.random() < 0.5,
+        "in_flight_lost": random.random() < 0.5,
+    }
     if _survives_a_cut(cluster, down) and random.random() < 0.3:
         world["cut"] = tuple(random.sample(up, 2))
     if len(up) > 1 and random.random() < 0.3:
@@ -140,14 +167,20 @@ def draw_world(random: Random, cluster: DrivenCluster) -> World:
     if random.random() < 0.4:
         world["slow_disk"] = random.choice(up)
     # A heartbeat that is late by a tick must still come before the shortest election timeout.
-    if getattr(config, "election_ticks", 10) > getattr(config, "heartbeat_ticks", 1) + 1 and random.random() < 0.3:
+    if (
+        getattr(config, "election_ticks", 10) > getattr(config, "heartbeat_ticks", 1) + 1
+        and random.random() < 0.3
+    ):
         world["slow_clock"] = random.choice(up)
     return World(**world)
 
 
 def bare_majority(random: Random, cluster: DrivenCluster) -> World:
     """A brief world in which as many nodes as possible are down. Each of the others is then needed."""
-    ids = sorted(cluster.hosts, key=lambda n: (cluster.hosts[n].node is not None, n != leader_of(cluster), random.random()))
+    ids = sorted(
+        cluster.hosts,
+        key=lambda n: (cluster.hosts[n].node is not None, n != leader_of(cluster), random.random()),
+    )
     return World(down=tuple(sorted(ids[: (len(ids) - 1) // 2])), in_flight_lost=True, brief=True)
 
 
@@ -175,7 +208,9 @@ def demand_progress(cluster: DrivenCluster, world: World) -> None:
     if world.brief:
         return
     if world.down:
-        others = sorted((n for n in cluster.hosts if n not in world.down), key=lambda n: n != leader_of(cluster))
+        others = sorted(
+            (n for n in cluster.hosts if n not in world.down), key=lambda n: n != leader_of(cluster)
+        )
         down = tuple(others[: len(world.down)])
         if _quorums(cluster)(frozenset(cluster.hosts) - {*down}):
             clients.use(World(down=down, in_flight_lost=True))
@@ -202,7 +237,11 @@ class Clients:
     def use(self, world: World) -> None:
         """Send requests of all kinds in a world, and wait for each."""
         c, self.world = self.cluster, world
-        back = [n for n, host in c.hosts.items() if host.node is None and (world.late or n not in world.down)]
+        back = [
+            n
+            for n, host in c.hosts.items()
+            if host.node is None and (world.late or n not in world.down)
+        ]
         self.down = ()
         for n in c.hosts:
             c.restart(n)
@@ -210,8 +249,14 @@ class Clients:
             for way in c.links:
                 c.cut(*way)
         c.report_losses()
-        self._since += [f"{node_names(back)} {'restarts' if len(back) == 1 else 'restart'}"] if back else []
-        self._since += [str(replace(world, down=()))] if replace(world, down=(), late=False, brief=False, same_members=False) != World() else []
+        self._since += (
+            [f"{node_names(back)} {'restarts' if len(back) == 1 else 'restart'}"] if back else []
+        )
+        self._since += (
+            [str(replace(world, down=()))]
+            if replace(world, down=(), late=False, brief=False, same_members=False) != World()
+            else []
+        )
         if not world.late:
             self._crash()
         if c.has_roles:
@@ -234,7 +279,9 @@ class Clients:
         for n in self._connected():
             self._serve_at(n)
         if self.world == World() and hasattr(self.cluster, "transfer"):
-            self._hand_over(next((n for n in self._up() if n != leader_of(self.cluster)), self._up()[0]))
+            self._hand_over(
+                next((n for n in self._up() if n != leader_of(self.cluster)), self._up()[0])
+            )
         else:
             self._transfer(self._up())
         self._write(1)
@@ -245,7 +292,13 @@ class Clients:
         hosts = self.cluster.hosts
         for n in self._up():
             if hosts[n].node.proposer.phase is not Phase.IDLE:
-                self._wait("command", n, lambda _: True, partial(_knows, hosts[n]), lambda: "it still does not know the chosen value")
+                self._wait(
+                    "command",
+                    n,
+                    lambda _: True,
+                    partial(_knows, hosts[n]),
+                    lambda: "it still does not know the chosen value",
+                )
         for n in self._up():
             self._write(1, n)
             self._read(n)
@@ -272,9 +325,13 @@ class Clients:
         def done() -> bool:
             nodes = [n for n in self._connected() if at in (None, n)]
             for command in list(missing):
-                without = [n for n in nodes if command not in self.cluster.hosts[n].machine.commands]
+                without = [
+                    n for n in nodes if command not in self.cluster.hosts[n].machine.commands
+                ]
                 if without:
-                    missing[command] = f"{node_names(without)} {'has' if len(without) == 1 else 'have'} still not applied it"
+                    missing[command] = (
+                        f"{node_names(without)} {'has' if len(without) == 1 else 'have'} still not applied it"
+                    )
                 else:
                     del missing[command]
             return not missing
@@ -290,7 +347,9 @@ class Clients:
             return c.read(n, contexts[-1])
 
         def done() -> bool:
-            return at not in self._connected() or any(context in c.hosts[at].answered for context in contexts)
+            return at not in self._connected() or any(
+                context in c.hosts[at].answered for context in contexts
+            )
 
         self._wait("read", at, ask, done, lambda: "has still not answered it")
 
@@ -311,7 +370,9 @@ class Clients:
             if leader is not None and number % _AGAIN == 0:
                 self.cluster.transfer(leader, target)  # type: ignore[attr-defined]  # the caller has looked
             self._tick()
-        raise self._stuck(f"no leader has handed over to n{target} for {self.cluster.patience:,} ticks, though it was asked every {_AGAIN} ticks")
+        raise self._stuck(
+            f"no leader has handed over to n{target} for {self.cluster.patience:,} ticks, though it was asked every {_AGAIN} ticks"
+        )
 
     def _compare(self) -> None:
         """All nodes that have applied the last command must have applied the same ones before it. A repetition of it may still be on its way."""
@@ -319,11 +380,22 @@ class Clients:
         commands = self.cluster.hosts[first].machine.commands
         for n in others:
             found = self.cluster.hosts[n].machine.commands
-            place = next((i for i, (a, b) in enumerate(zip(commands, found, strict=False)) if a != b), None)
+            place = next(
+                (i for i, (a, b) in enumerate(zip(commands, found, strict=False)) if a != b), None
+            )
             if place is not None:
-                raise self._stuck(f"n{first} and n{n} have applied different commands, from number {place + 1:,} on")
+                raise self._stuck(
+                    f"n{first} and n{n} have applied different commands, from number {place + 1:,} on"
+                )
 
-    def _wait(self, what: str, at: int | None, ask: Callable[[int], bool], done: Callable[[], bool], missing: Callable[[], str]) -> None:
+    def _wait(
+        self,
+        what: str,
+        at: int | None,
+        ask: Callable[[int], bool],
+        done: Callable[[], bool],
+        missing: Callable[[], str],
+    ) -> None:
         """Ask until a node accepts, and wait until the request is done. Ask again only after a change of leader."""
         accepted, asked = None, 0
         for number in range(self.cluster.patience):
@@ -361,13 +433,19 @@ class Clients:
     def _connected(self) -> list[int]:
         """The leader, and the nodes that can talk to it."""
         leader, cut = leader_of(self.cluster), self.world.cut
-        return [n for n in self._up() if cut is None or leader not in cut or n == leader or n not in cut]
+        return [
+            n for n in self._up() if cut is None or leader not in cut or n == leader or n not in cut
+        ]
 
     # --- Time
 
     def _crash(self) -> None:
         self.down = self.world.down
-        self._since += [f"{node_names(self.down)} {'crashes' if len(self.down) == 1 else 'crash'}"] if self.down else []
+        self._since += (
+            [f"{node_names(self.down)} {'crashes' if len(self.down) == 1 else 'crash'}"]
+            if self.down
+            else []
+        )
         for n in self.down:
             self.cluster.crash(n)
 
@@ -378,10 +456,14 @@ class Clients:
         up, rested = self._up(), -1
         for part in range(_ROUNDS):
             for n in up:
-                if n % _ROUNDS == part and not (n == self.world.slow_clock and self.ticks % _MISSED == 0):
+                if n % _ROUNDS == part and not (
+                    n == self.world.slow_clock and self.ticks % _MISSED == 0
+                ):
                     c.tick(n)
             self._rounds += 1
-            if (before := len(c.moves)) != rested:  # a cluster at rest stays so until the next event
+            if (
+                before := len(c.moves)
+            ) != rested:  # a cluster at rest stays so until the next event
                 self._round()
                 rested = -1 if c.writing or any(c.links.values()) else before
 
@@ -425,7 +507,13 @@ class Clients:
 def leadership(cluster: DrivenCluster) -> tuple[Any, int] | None:
     """The latest term or ballot that has a leader, and this leader."""
     leaders = [(n, host.node) for n, host in cluster.hosts.items() if cluster.role(n) == "leader"]
-    return max(((node.current_term if hasattr(node, "current_term") else node.max_bal, n) for n, node in leaders), default=None)
+    return max(
+        (
+            (node.current_term if hasattr(node, "current_term") else node.max_bal, n)
+            for n, node in leaders
+        ),
+        default=None,
+    )
 
 
 def _knows(host: Host) -> bool:

@@ -45,7 +45,9 @@ class Sampler:
     def _evaluate(self, node: int) -> str | None:
         """What is wrong; empty if nothing is, and None for a node outside the proof's scope."""
         try:  # the import is late, because it needs Z3
-            wrong: str | None = import_module(self._module).evaluate(self._hosts, self._events, node)
+            wrong: str | None = import_module(self._module).evaluate(
+                self._hosts, self._events, node
+            )
         except Exception as error:  # a refactor may have renamed anything that the proof reads
             return f"it cannot read the node: {type(error).__name__}: {error}"
         return wrong

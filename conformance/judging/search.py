@@ -79,7 +79,9 @@ class StepSearch:
             self.refusals.append(furthest)
         return False
 
-    def reach(self, goal: Callable[[], bool], candidates: Candidates, node: Any, without: Collection[str]) -> bool:
+    def reach(
+        self, goal: Callable[[], bool], candidates: Candidates, node: Any, without: Collection[str]
+    ) -> bool:
         """Take as few steps of one node as reach a goal. If no sequence tried does, take none and return False.
 
         Args:
@@ -89,7 +91,11 @@ class StepSearch:
             without: actions not to try.
         """
         actions = [act for act in self.run.protocol.ir.actions if act.name not in without]
-        steps = [(act.name, arguments) for act in actions for arguments in self._choices(act, candidates, node)]
+        steps = [
+            (act.name, arguments)
+            for act in actions
+            for arguments in self._choices(act, candidates, node)
+        ]
         left = self.budget
 
         def deepen(depth: int) -> bool:
@@ -111,7 +117,9 @@ class StepSearch:
 
         return any(deepen(depth) for depth in range(DEPTH + 1))
 
-    def closest_steps(self, variables: Collection[str], candidates: Candidates, node: Any) -> list[CloseStep]:
+    def closest_steps(
+        self, variables: Collection[str], candidates: Candidates, node: Any
+    ) -> list[CloseStep]:
         """For each action that writes one of some variables, the step that gets furthest, of all arguments tried.
 
         Args:
@@ -122,16 +130,26 @@ class StepSearch:
         found: list[CloseStep] = []
         for act in self.run.protocol.ir.actions:
             if set(variables) & ir.written(act):
-                tried = [self._try(act, arguments) for arguments in self._choices(act, candidates, node)]
+                tried = [
+                    self._try(act, arguments) for arguments in self._choices(act, candidates, node)
+                ]
                 enabled = [step for step in tried if set(step.changes) & set(variables)]
-                refused = [(_line(step.refusal), step) for step in tried if step.refusal is not None]
-                found += enabled[:1] or [step for _, step in sorted(refused, key=lambda pair: pair[0])[-1:]]
+                refused = [
+                    (_line(step.refusal), step) for step in tried if step.refusal is not None
+                ]
+                found += enabled[:1] or [
+                    step for _, step in sorted(refused, key=lambda pair: pair[0])[-1:]
+                ]
         return found
 
-    def _choices(self, act: ir.Action, candidates: Candidates, node: Any) -> Iterator[tuple[Any, ...]]:
+    def _choices(
+        self, act: ir.Action, candidates: Candidates, node: Any
+    ) -> Iterator[tuple[Any, ...]]:
         """Arguments for a step of a given Raft node."""
         _, *others = act.parameters  # the first one is the node
-        domains = [candidates.get(getattr(binder.type, "cls", object), ()) for binder in others]  # sorts and records
+        domains = [
+            candidates.get(getattr(binder.type, "cls", object), ()) for binder in others
+        ]  # sorts and records
         yield from islice(product([node], *domains), _TRIED)
 
     def _try(self, act: ir.Action, arguments: tuple[Any, ...]) -> CloseStep:

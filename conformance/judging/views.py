@@ -39,9 +39,15 @@ def _raft(n: int, node: raft.Raft, applied: int) -> list[str]:
     if node.members != raft.Members(node.config.voters):
         log += f", {describe_members(node.members)}"
     if node.role is not raft.Role.LEADER:
-        votes = f", with votes from {node_names(v for v, granted in node.votes.items() if granted) or 'nobody'}" if node.votes else ""
+        votes = (
+            f", with votes from {node_names(v for v, granted in node.votes.items() if granted) or 'nobody'}"
+            if node.votes
+            else ""
+        )
         return [f"n{n} {_role(node)} in term {node.current_term}{votes}: {log}"]
-    transfer = f", hands over to n{node.transfer_target}" if node.transfer_target is not None else ""
+    transfer = (
+        f", hands over to n{node.transfer_target}" if node.transfer_target is not None else ""
+    )
     window = node.config.max_inflight
     return [f"n{n} leads term {node.current_term}{transfer}: {log}"] + [
         f"  sees n{p.id}: {p.flow.value}, match_index {p.match_index}, next_index {p.next_index}, {len(p.inflight)} of {window} in flight"
@@ -50,14 +56,21 @@ def _raft(n: int, node: raft.Raft, applied: int) -> list[str]:
 
 
 def _multi_paxos(n: int, node: multi_paxos.Node, applied: int) -> list[str]:
-    log = f"votes up to slot {node._log.last_slot}, committed {node.commit_index}, applied {applied}"
+    log = (
+        f"votes up to slot {node._log.last_slot}, committed {node.commit_index}, applied {applied}"
+    )
     leads: Leadership | None = node._leadership
     if leads is None:
         ballot = describe_ballot(node.max_bal) if node.max_bal else "no ballot"
-        promised = f", with promises from {_voters(node, node._candidacy.promised)}" if node._candidacy is not None else ""
+        promised = (
+            f", with promises from {_voters(node, node._candidacy.promised)}"
+            if node._candidacy is not None
+            else ""
+        )
         return [f"n{n} {_role(node)} in {ballot}{promised}: {log}"]
     return [f"n{n} leads {describe_ballot(leads.ballot)}: {log}"] + [
-        f"  slot {pending.run.first_slot} has votes from {_voters(node, pending.voters)}: no quorum" for pending in [*leads._pending.values()][:1]
+        f"  slot {pending.run.first_slot} has votes from {_voters(node, pending.voters)}: no quorum"
+        for pending in [*leads._pending.values()][:1]
     ]
 
 
@@ -76,7 +89,10 @@ def _paxos(n: int, node: PaxosNode) -> list[str]:
     replies = f"promises from {node_names(proposer._promises) or 'nobody'}"
     if proposer.phase is Phase.ACCEPTING:
         replies = f"votes from {node_names(proposer._accepted) or 'nobody'}"
-    return [acceptor, f"  leads {describe_ballot(proposer.ballot)} ({proposer.phase.value}): {replies}"]
+    return [
+        acceptor,
+        f"  leads {describe_ballot(proposer.ballot)} ({proposer.phase.value}): {replies}",
+    ]
 
 
 def _role(node: Any) -> str:

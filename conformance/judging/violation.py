@@ -35,9 +35,18 @@ class Difference:
             return f"the implementation sent {_shown(self.implementation)}; the spec does not send it here"
         if self.implementation == NOT_SENT:
             return f"the implementation did not send {_shown(self.spec)}; the spec sends it here"
-        verb = "has" if isinstance(self.implementation, str) else "on disk is" if self.variable in ("max_bal", "max_vote", "log") else "is"
+        verb = (
+            "has"
+            if isinstance(self.implementation, str)
+            else "on disk is"
+            if self.variable in ("max_bal", "max_vote", "log")
+            else "is"
+        )
         found, wanted = (
-            words.get(f"ballot={value}", show(value)) if isinstance(value, Ballot) else _shown(value) for value in (self.implementation, self.spec)
+            words.get(f"ballot={value}", show(value))
+            if isinstance(value, Ballot)
+            else _shown(value)
+            for value in (self.implementation, self.spec)
         )
         return f"after the last event, {self._label} {verb} {found}; the spec requires {wanted}"
 
@@ -60,16 +69,33 @@ class Difference:
 def wrong_message(name: str, differences: Sequence[Difference]) -> str:
     """The wrong fields of a node's message, if the spec sends a message of the same kind; otherwise empty."""
     for sent in differences:
-        wanted = next((d.spec for d in differences if d.variable == sent.variable and d.implementation == NOT_SENT), None)
+        wanted = next(
+            (
+                d.spec
+                for d in differences
+                if d.variable == sent.variable and d.implementation == NOT_SENT
+            ),
+            None,
+        )
         if sent.spec == NO_MESSAGE and wanted is not None:
-            pairs = [(f.name, getattr(wanted, f.name), getattr(sent.implementation, f.name)) for f in fields(wanted)]  # type: ignore[arg-type]  # a record
-            return wrong_fields(f"{name}'s {type(wanted).__name__}", [(name, show(a), show(b)) for name, a, b in pairs if a != b])
+            pairs = [
+                (f.name, getattr(wanted, f.name), getattr(sent.implementation, f.name))
+                for f in fields(wanted)
+            ]  # type: ignore[arg-type]  # a record
+            return wrong_fields(
+                f"{name}'s {type(wanted).__name__}",
+                [(name, show(a), show(b)) for name, a, b in pairs if a != b],
+            )
     return ""
 
 
 def sent_before_written(messages: Sequence[Any]) -> str:
     """What is wrong with messages that leave too early; empty if there are none."""
-    return f"n{messages[0].sender} sent {type(messages[0]).__name__} before its disk write had finished" if messages else ""
+    return (
+        f"n{messages[0].sender} sent {type(messages[0]).__name__} before its disk write had finished"
+        if messages
+        else ""
+    )
 
 
 @dataclass(eq=False)
@@ -131,7 +157,13 @@ class BrokenDuty(RefinementViolation):
 
 
 def _refusal(r: Refusal) -> dict[str, object]:
-    return {"step": str(r.step), "conjunct": r.conjunct, "rule": r.rule, "place": r.place, "values": dict(r.values)}
+    return {
+        "step": str(r.step),
+        "conjunct": r.conjunct,
+        "rule": r.rule,
+        "place": r.place,
+        "values": dict(r.values),
+    }
 
 
 def _shown(value: object) -> str:

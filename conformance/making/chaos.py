@@ -41,10 +41,16 @@ class Chaos:
         situations: what may happen besides single events.
     """
 
-    def __init__(self, cluster: ScriptedCluster, random: Random, situations: Sequence[Situation] = ()) -> None:
+    def __init__(
+        self, cluster: ScriptedCluster, random: Random, situations: Sequence[Situation] = ()
+    ) -> None:
         self.cluster, self.random = cluster, random
         self.ids = tuple(cluster.hosts)
-        kinds = {**cluster.weights, **cluster.optional_events(), **({"situation": 0.7} if situations and len(self.ids) > 1 else {})}
+        kinds = {
+            **cluster.weights,
+            **cluster.optional_events(),
+            **({"situation": 0.7} if situations and len(self.ids) > 1 else {}),
+        }
         self._situations = random.sample(situations, min(3, len(situations)))
         self._kinds = [getattr(self, f"_{name}", None) or getattr(cluster, name) for name in kinds]
         self._cumulative = list(accumulate(varied(kinds, random, _NEEDED)))
@@ -85,7 +91,9 @@ class Chaos:
     def situation(self, happens: Situation | None = None) -> None:
         """A situation arises; by default a random one."""
         happens = happens or self.random.choice(self._situations)
-        leader = next((n for n in self.ids if self.cluster.role(n) == "leader"), None) or self.random.choice(self.ids)
+        leader = next(
+            (n for n in self.ids if self.cluster.role(n) == "leader"), None
+        ) or self.random.choice(self.ids)
         other = self.random.choice([n for n in self.ids if n != leader])
         self.happened[happens.__name__] += 1
         happens(self.cluster, leader, other)
@@ -107,7 +115,9 @@ class Chaos:
         waiting = c.links[link]
         position = random.randrange(len(waiting)) if random.random() < self._reordering else 0
         message = waiting[position]
-        lost = random.random() < self._loss or len(waiting) > _FULL or len(self._apart & {*link}) == 1
+        lost = (
+            random.random() < self._loss or len(waiting) > _FULL or len(self._apart & {*link}) == 1
+        )
         if lost:
             c.lose(*link, position)
         else:
@@ -136,12 +146,16 @@ class Chaos:
 
     def _crash(self, n: int) -> None:
         down = sum(host.node is None for host in self.cluster.hosts.values())
-        if 2 * (down + 1) < len(self.ids) or self.random.random() < 0.1:  # mostly a majority stays up; otherwise the cluster could do nothing
+        if (
+            2 * (down + 1) < len(self.ids) or self.random.random() < 0.1
+        ):  # mostly a majority stays up; otherwise the cluster could do nothing
             self.cluster.crash(n, self.random.randrange(4))
 
     def _partition(self, n: int) -> None:
         others = [m for m in self.ids if m != n]
-        company = self.random.sample(others, self.random.randint(0, max(0, (len(others) - 1) // 2)))  # a minority, perhaps with a leader
+        company = self.random.sample(
+            others, self.random.randint(0, max(0, (len(others) - 1) // 2))
+        )  # a minority, perhaps with a leader
         self._apart = frozenset() if self._apart else frozenset((n, *company))
 
 
@@ -178,7 +192,9 @@ class Recorder:
 
     def moves(self) -> list[Move]:
         """The calls. A message that never arrives stays on its link."""
-        last = {id(event.message): event for event in self._events if isinstance(event, events.Deliver)}
+        last = {
+            id(event.message): event for event in self._events if isinstance(event, events.Deliver)
+        }
         links, moves = defaultdict[tuple[int, int], list[int]](list), list[Move]()
         for event in self._events:
             for m in getattr(event, "messages", ()):

@@ -46,7 +46,14 @@ class ScriptedCluster:
     """The settings without which there is no cluster."""
     brisk: ClassVar[Mapping[str, Any]] = {}
     """The settings with which a run needs few events."""
-    weights: ClassVar[Mapping[str, float]] = {"message": 50, "write": 27, "tick": 7, "propose": 8, "crash": 1.5, "partition": 0.7}
+    weights: ClassVar[Mapping[str, float]] = {
+        "message": 50,
+        "write": 27,
+        "tick": 7,
+        "propose": 8,
+        "crash": 1.5,
+        "partition": 0.7,
+    }
     """How often each kind of event happens in a random run: methods of Chaos, or of this class with a node as their argument."""
     has_roles: ClassVar[bool] = True
     """Whether a node has a `role`. If one lacks it, that is an error and turns no check off."""
@@ -58,7 +65,9 @@ class ScriptedCluster:
         for host in self.hosts.values():
             host.observer = self._observe
         self._seed, self._settings = seed, settings
-        self.links: dict[tuple[int, int], list[Any]] = {(a, b): [] for a in self.hosts for b in self.hosts}
+        self.links: dict[tuple[int, int], list[Any]] = {
+            (a, b): [] for a in self.hosts for b in self.hosts
+        }
         self.moves: list[Move] = []
         """The calls that had an effect."""
         self.calls = 0
@@ -154,7 +163,14 @@ class ScriptedCluster:
         """A client's read arrives. Returns whether the node accepts it."""
         return self._request("read", n, context, b"read %d", events.Read)
 
-    def _request(self, name: str, n: int, content: bytes | None, default: bytes, event: Callable[[int, bytes], events.Event]) -> bool:
+    def _request(
+        self,
+        name: str,
+        n: int,
+        content: bytes | None,
+        default: bytes,
+        event: Callable[[int, bytes], events.Event],
+    ) -> bool:
         host = self.hosts[n]
         if host.node is None:
             return False
@@ -197,7 +213,13 @@ class ScriptedCluster:
         waiting = self.links[sender, receiver]
         if position >= len(waiting) or self.hosts[receiver].node is None:
             return
-        self._note("deliver", sender, receiver, *([position] if position or again else []), *([again] if again else []))
+        self._note(
+            "deliver",
+            sender,
+            receiver,
+            *([position] if position or again else []),
+            *([again] if again else []),
+        )
         message = waiting.pop(position)
         if again:
             waiting.append(message)
@@ -345,7 +367,9 @@ class Play:
 
         def recovers(count: int) -> bool:
             with hurried():
-                return not isinstance(replace(self, moves=[*before[:count], recover]).replay()[0], Stuck)
+                return not isinstance(
+                    replace(self, moves=[*before[:count], recover]).replay()[0], Stuck
+                )
 
         # Go back in growing steps to a moment at which the cluster recovers, then search between.
         stuck, step = len(before), 1
@@ -373,18 +397,30 @@ class Play:
     def as_code(self, scenario: Callable[..., None] | None = None) -> str:
         """The run as Python, with the effect of each call as a comment. If it is scripted, its function may stand for the calls."""
         package = self.make.__module__.rpartition(".")[0]
-        arguments = ", ".join([f"nodes={self.nodes}", f"seed={self.seed}", *(f"{k}={v!r}" for k, v in self.settings.items())])
+        arguments = ", ".join(
+            [
+                f"nodes={self.nodes}",
+                f"seed={self.seed}",
+                *(f"{k}={v!r}" for k, v in self.settings.items()),
+            ]
+        )
         calls = [as_call(move) for move in self.moves]
         width = min(_WIDEST, max(map(len, calls), default=0))
         comments = [effect.comment() for effect in self.effects()]
-        lines = [f"{call:<{width}}  # {comment}" if comment else call for call, comment in zip(calls, comments, strict=True)]
+        lines = [
+            f"{call:<{width}}  # {comment}" if comment else call
+            for call, comment in zip(calls, comments, strict=True)
+        ]
         imports = [f"from {package} import {self.make.__name__}"]
         if any(isinstance(argument, World) for move in self.moves for argument in move):
             imports.insert(0, "from conformance.judging.progress import World")
         if "quorums" in self.settings:
             imports.append("from impl.paxos import explicit, weighted")
         if scenario is not None:
-            imports, lines = [*imports, f"from {scenario.__module__} import {scenario.__name__}"], [f"{scenario.__name__}(c)"]
+            imports, lines = (
+                [*imports, f"from {scenario.__module__} import {scenario.__name__}"],
+                [f"{scenario.__name__}(c)"],
+            )
         return "\n".join([*imports, "", f"c = {self.make.__name__}({arguments})", *lines])
 
     @limits_restored()
@@ -414,13 +450,19 @@ class Play:
             found.append(effect)
             with suppress(Exception):  # the failure that this run is about
                 if name in ("deliver", "lose"):
-                    effect.message = cluster.links[arguments[0], arguments[1]][arguments[2] if len(arguments) > 2 else 0]
+                    effect.message = cluster.links[arguments[0], arguments[1]][
+                        arguments[2] if len(arguments) > 2 else 0
+                    ]
                 if name == "redeliver":
                     effect.message = cluster.history[arguments[0], arguments[1]][arguments[2]]
                 if name != "recover":  # it is the last call, and would take long
                     getattr(cluster, name)(*arguments)
             number = effect.number
-            effect.roles = [f"n{n} becomes {role}" for n, role in _roles(cluster).items() if role and role != before[n] and name != "restart"]
+            effect.roles = [
+                f"n{n} becomes {role}"
+                for n, role in _roles(cluster).items()
+                if role and role != before[n] and name != "restart"
+            ]
         return found
 
 
@@ -467,7 +509,12 @@ class Effect:
         if self.move[0] == "lose":
             return f"{describe_message(self.message, short=True)} to n{self.move[2]} is lost"
         happened = self.event or self.attempted
-        return "; ".join([as_call(self.move) if happened is None else describe_event(happened, short=True), *self.roles])
+        return "; ".join(
+            [
+                as_call(self.move) if happened is None else describe_event(happened, short=True),
+                *self.roles,
+            ]
+        )
 
 
 def _ignore(event: events.Event) -> None:

@@ -38,7 +38,12 @@ def settled(c: ScriptedCluster) -> Sequence[int]:
     """Let the cluster elect a leader and come to rest. Returns the nodes, the leader first."""
     settle(c)
     leader = elect_among(c, rest(c))
-    demand(c, leadership(c), "all messages arrived, but no node was elected", "Election timeouts are random, so split votes end (Raft, section 5.2).")
+    demand(
+        c,
+        leadership(c),
+        "all messages arrived, but no node was elected",
+        "Election timeouts are random, so split votes end (Raft, section 5.2).",
+    )
     pass_time(c, rest(c), 4)
     return leader, *rest(c, leader)
 
@@ -53,7 +58,12 @@ def leader_stays(c: ScriptedCluster) -> None:
         if number >= LONG:
             c.propose(leader)
         pass_time(c, [leader, follower], 1)
-        demand(c, leadership(c) == before, f"n{leader} lost its leadership, although a majority heard it all the time", "Heartbeats prevent elections.")
+        demand(
+            c,
+            leadership(c) == before,
+            f"n{leader} lost its leadership, although a majority heard it all the time",
+            "Heartbeats prevent elections.",
+        )
 
 
 @with_settings()
@@ -64,11 +74,24 @@ def batches_keep_their_order(c: ScriptedCluster) -> None:
     assert isinstance(host, LogHost), "these are duties of replicated logs"
     start, known, first = host.applied_index, len(host.machine.commands), c.requests + 1
     found, wanted = [c.propose_batch(leader, 3), c.propose_batch(leader, 3)], [start + 3, start + 6]
-    demand(c, found == wanted, f"n{leader} returned the indices {found} for batches that end at {wanted}", "A leader returns the index of the last command.")
+    demand(
+        c,
+        found == wanted,
+        f"n{leader} returned the indices {found} for batches that end at {wanted}",
+        "A leader returns the index of the last command.",
+    )
     c.propose_batch(follower, 3)
     pass_time(c, rest(c), 4)
-    applied, sent = host.machine.commands[known:], [b"command %d" % number for number in range(first, first + 9)]
-    demand(c, applied == sent, f"clients sent commands {first} to {first + 8}, but n{leader} applied {applied}", "A node accepts a whole batch, in order.")
+    applied, sent = (
+        host.machine.commands[known:],
+        [b"command %d" % number for number in range(first, first + 9)],
+    )
+    demand(
+        c,
+        applied == sent,
+        f"clients sent commands {first} to {first + 8}, but n{leader} applied {applied}",
+        "A node accepts a whole batch, in order.",
+    )
 
 
 @with_settings(max_batch_bytes=20)
@@ -78,7 +101,12 @@ def messages_are_limited(c: ScriptedCluster) -> None:
     c.propose_batch(leader, 6)
     talk(c, [leader])
     size = max((sum(map(len, commands_in(m))) for m in c.links[leader, follower]), default=0)
-    demand(c, size <= 20, f"n{leader} sent {size} bytes of commands in one message; max_batch_bytes is 20", "Only a single command may exceed the limit.")
+    demand(
+        c,
+        size <= 20,
+        f"n{leader} sent {size} bytes of commands in one message; max_batch_bytes is 20",
+        "Only a single command may exceed the limit.",
+    )
 
 
 @with_settings(max_batch_bytes=1)
@@ -92,7 +120,12 @@ def no_work_is_hidden(c: ScriptedCluster) -> None:
             if not host.has_work():
                 ready = deepcopy(host.node).ready()
                 hidden = [name for name in ("committed", "read_states") if getattr(ready, name)]
-                demand(c, not hidden, f"n{n}'s has_ready() is false, but its Ready has {listed(hidden)}", "A caller asks for a Ready only if there is work.")
+                demand(
+                    c,
+                    not hidden,
+                    f"n{n}'s has_ready() is false, but its Ready has {listed(hidden)}",
+                    "A caller asks for a Ready only if there is work.",
+                )
             c.work(n)
 
 
@@ -110,7 +143,12 @@ def read_outlives_a_former_leader(c: ScriptedCluster) -> None:
     round_trip(c, reader, former, leader)
     c.crash(former)
     pass_time(c, others, LONG)
-    demand(c, c.hosts[reader].answered, f"n{reader} has not answered a read for {LONG} ticks", "A read ends if the leader stays and no message is lost.")
+    demand(
+        c,
+        c.hosts[reader].answered,
+        f"n{reader} has not answered a read for {LONG} ticks",
+        "A read ends if the leader stays and no message is lost.",
+    )
 
 
 @with_settings()
@@ -139,9 +177,21 @@ def demand_backpressure(c: ScriptedCluster, setting: str) -> int:
     for _ in range(6):
         accepted += c.propose(leader)
         c.work(leader)
-    demand(c, accepted == 4, f"n{leader} accepted {accepted} uncommitted commands; {setting} has room for 4", "A leader accepts commands up to its limit.")
+    demand(
+        c,
+        accepted == 4,
+        f"n{leader} accepted {accepted} uncommitted commands; {setting} has room for 4",
+        "A leader accepts commands up to its limit.",
+    )
     return leader
 
 
-DUTIES = (leader_stays, batches_keep_their_order, messages_are_limited, no_work_is_hidden, read_outlives_a_former_leader, any_ids)
+DUTIES = (
+    leader_stays,
+    batches_keep_their_order,
+    messages_are_limited,
+    no_work_is_hidden,
+    read_outlives_a_former_leader,
+    any_ids,
+)
 """The runs, for three nodes."""

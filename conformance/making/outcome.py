@@ -52,4 +52,10 @@ class Outcome:
 
     def __add__(self, other: Outcome) -> Outcome:
         covered = self.covered + other.covered
-        return Outcome(self.events + other.events, self.steps + other.steps, self.failure or other.failure, self.runs + other.runs, covered)
+        return Outcome(
+            self.events + other.events,
+            self.steps + other.steps,
+            self.failure or other.failure,
+            self.runs + other.runs,
+            covered,
+        )

@@ -35,16 +35,29 @@ class Weighted:
     def _quorums(self) -> list[tuple[int, ...]]:
         """The quorums that need each of their members."""
         weight, half = dict(enumerate(self.weights, 1)), sum(self.weights) / 2
-        return [q for size in weight for q in combinations(weight, size) if 0 < sum(weight[n] for n in q) - half <= min(weight[n] for n in q)]
+        return [
+            q
+            for size in weight
+            for q in combinations(weight, size)
+            if 0 < sum(weight[n] for n in q) - half <= min(weight[n] for n in q)
+        ]
 
     def __call__(self, present: AbstractSet[int]) -> bool:
         """Whether these nodes are a quorum."""
         return self._is_quorum(present)
 
     def __repr__(self) -> str:
-        return f"explicit{tuple(self._quorums())}" if self.listed else f"weighted({dict(enumerate(self.weights, 1))})"
+        return (
+            f"explicit{tuple(self._quorums())}"
+            if self.listed
+            else f"weighted({dict(enumerate(self.weights, 1))})"
+        )
 
 
 def draw_quorums(random: Random, nodes: int) -> QuorumSystem | None:
     """A random quorum system; mostly majorities."""
-    return Weighted(tuple(random.choice([1, 1, 2]) for _ in range(nodes)), random.random() < 0.3) if random.random() < 0.2 else None
+    return (
+        Weighted(tuple(random.choice([1, 1, 2]) for _ in range(nodes)), random.random() < 0.3)
+        if random.random() < 0.2
+        else None
+    )

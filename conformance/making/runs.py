@@ -164,7 +164,9 @@ class Runs:
         if seed < _SCENARIO_SEEDS:
             yield from (self.scenario(happens, nodes) for happens in self.scenarios.get(nodes, ()))
         if nodes > 1:
-            yield from (self.situation(number, seed, nodes) for number in range(len(self.situations)))
+            yield from (
+                self.situation(number, seed, nodes) for number in range(len(self.situations))
+            )
         for number, route in enumerate(self.routes):
             if route.nodes <= nodes and (seed == 0 or (number + seed) % 7 == 0):
                 yield self.routed(number, seed, nodes)
@@ -181,10 +183,18 @@ class Runs:
         if not self.make_node:  # the simulator runs only Ionian's own implementations
             yield self.simulation(seed, nodes)
         # Brief runs end with one command. To let a cluster recover fully takes longer than the run, so many of these reach more states of the spec.
-        yield from (self._random_run(f"brief run {number} of {seed}", seed, nodes, _BRIEF_EVENTS, brief=True) for number in range(self.brief_runs))
+        yield from (
+            self._random_run(
+                f"brief run {number} of {seed}", seed, nodes, _BRIEF_EVENTS, brief=True
+            )
+            for number in range(self.brief_runs)
+        )
         if seed in _GUIDED_SEEDS and nodes > 1:
             guide = Guide(self.cluster, nodes, Random(f"guide {seed}"))
-            yield from (self.guided(guide, nodes, draw_world if number % 10 == 9 else bare_majority) for number in range(self.guided_runs))
+            yield from (
+                self.guided(guide, nodes, draw_world if number % 10 == 9 else bare_majority)
+                for number in range(self.guided_runs)
+            )
 
     def _settings(self, random: Random, nodes: int) -> dict[str, Any]:
         """Random settings of a run, with a quorum system if the implementation has a choice."""
@@ -199,8 +209,12 @@ class Runs:
     def scenario(self, happens: Scenario, nodes: int) -> Outcome:
         """A scripted run."""
         cluster = self.cluster_for(happens, nodes)
-        outcome = self._followed(lambda: happens(cluster), cluster.checker, cluster.play, Counter([SCRIPTED]))
-        if outcome.failure is not None and (isinstance(outcome.failure.error, BrokenDuty) or not cluster.moves):
+        outcome = self._followed(
+            lambda: happens(cluster), cluster.checker, cluster.play, Counter([SCRIPTED])
+        )
+        if outcome.failure is not None and (
+            isinstance(outcome.failure.error, BrokenDuty) or not cluster.moves
+        ):
             return replace(outcome, failure=replace(outcome.failure, duty=happens))
         return outcome
 
@@ -215,7 +229,16 @@ class Runs:
         """A run in which anything may happen at any time. At its end the faults stop, and the cluster must serve clients again."""
         return self._random_run(f"chaos {seed}", seed, nodes, count)
 
-    def _random_run(self, name: str, seed: int, nodes: int, count: int = 0, *, situation: Situation | None = None, brief: bool = False) -> Outcome:
+    def _random_run(
+        self,
+        name: str,
+        seed: int,
+        nodes: int,
+        count: int = 0,
+        *,
+        situation: Situation | None = None,
+        brief: bool = False,
+    ) -> Outcome:
         """So many random events, or a situation in a cluster at rest, sometimes after another situation. The name seeds the choices."""
         random = Random(name)
         cluster = self._start(nodes, seed, **self._settings(random, nodes))
@@ -230,11 +253,18 @@ class Runs:
                 chaos.situation(situation)
             for _ in range(count):
                 chaos.event()
-            chaos.happened[UNDECIDED] += not cluster.recover(bare_majority(random, cluster) if brief else None)
+            chaos.happened[UNDECIDED] += not cluster.recover(
+                bare_majority(random, cluster) if brief else None
+            )
 
         return self._followed(go, cluster.checker, cluster.play, chaos.happened)
 
-    def guided(self, guide: Guide, nodes: int, world: Callable[[Random, ScriptedCluster], World] | None = None) -> Outcome:
+    def guided(
+        self,
+        guide: Guide,
+        nodes: int,
+        world: Callable[[Random, ScriptedCluster], World] | None = None,
+    ) -> Outcome:
         """The run of a guide's next schedule. At its end, the cluster must serve clients in a world, if one is given."""
         schedule = guide.draw()
         cluster = self._start(nodes, schedule.seed, **self._settings(Random(schedule.seed), nodes))
@@ -247,7 +277,9 @@ class Runs:
                 states.append(cluster.checker.abstract_state())
             guide.learn(schedule, states)
             if world is not None:
-                covered[UNDECIDED] += not cluster.recover(world(Random(len(cluster.moves)), cluster))
+                covered[UNDECIDED] += not cluster.recover(
+                    world(Random(len(cluster.moves)), cluster)
+                )
 
         return self._followed(go, cluster.checker, cluster.play, covered)
 
@@ -322,7 +354,11 @@ class Runs:
         def go() -> None:
             route.follow(cluster, random)
             player = Player(cluster)
-            for action in Guide(self.cluster, nodes, random, cluster.optional_events()).draw().actions[:_AFTER_A_ROUTE]:
+            for action in (
+                Guide(self.cluster, nodes, random, cluster.optional_events())
+                .draw()
+                .actions[:_AFTER_A_ROUTE]
+            ):
                 player.play(action)
             covered[UNDECIDED] += not cluster.recover(bare_majority(random, cluster))
 
@@ -336,7 +372,13 @@ class Runs:
         def observe(event: Event) -> None:
             recorder(event)
 
-        simulation = Simulation(cluster, self.workload, draw_faults(seed, cluster.ids, SIMULATED_TIME), seed=seed, observer=observe)
+        simulation = Simulation(
+            cluster,
+            self.workload,
+            draw_faults(seed, cluster.ids, SIMULATED_TIME),
+            seed=seed,
+            observer=observe,
+        )
         recorder = Recorder(self.cluster.checker_class(simulation.hosts), simulation.hosts.values())
         simulation.strict = True
 
@@ -354,7 +396,12 @@ class Runs:
         """Called before a run of the simulator, which has no ScriptedCluster for a subclass to extend."""
 
     @staticmethod
-    def _followed(go: Callable[[], None], checker: RefinementChecker, play: Callable[[], Play], covered: Counter[str] | None = None) -> Outcome:
+    def _followed(
+        go: Callable[[], None],
+        checker: RefinementChecker,
+        play: Callable[[], Play],
+        covered: Counter[str] | None = None,
+    ) -> Outcome:
         failure = None
         try:
             with limits_restored():
@@ -366,12 +413,23 @@ class Runs:
             failed = play()
             failure = Failure(error, failed, len(failed.moves))
         steps = Counter(step.action for step in checker.run.steps)
-        return Outcome(checker.events, steps.total(), failure, covered=steps + Counter(checker.covered()) + (covered or Counter()))
+        return Outcome(
+            checker.events,
+            steps.total(),
+            failure,
+            covered=steps + Counter(checker.covered()) + (covered or Counter()),
+        )
 
 
 def _refuse_unreadable(error: Exception) -> None:
     """Raise IonianError if the checker itself has missed an attribute of a node: this says nothing about the implementation."""
     frame = traceback.extract_tb(error.__traceback__)[-1]
     place = shown_place(frame.filename, frame.lineno or 0)
-    if isinstance(error, AttributeError) and error.obj is not None and place.startswith("conformance/"):
-        raise IonianError(f"{type(error.obj).__name__} has no attribute `{error.name}`, which {place} reads. Restore it, or change that line") from error
+    if (
+        isinstance(error, AttributeError)
+        and error.obj is not None
+        and place.startswith("conformance/")
+    ):
+        raise IonianError(
+            f"{type(error.obj).__name__} has no attribute `{error.name}`, which {place} reads. Restore it, or change that line"
+        ) from error

@@ -28,7 +28,18 @@ _STAGE_ROUNDS = 6
 """Most stages end within so many rounds of messages."""
 _RIVALS = 16
 """The rarest of so many random states is chosen."""
-_KINDS = {"elect": 5, "propose": 5, "heartbeat": 3, "read": 2, "old_messages": 4, "old_message": 2, "reboot": 1.5, "stall": 1, "compact": 2, "transfer": 0.5}
+_KINDS = {
+    "elect": 5,
+    "propose": 5,
+    "heartbeat": 3,
+    "read": 2,
+    "old_messages": 4,
+    "old_message": 2,
+    "reboot": 1.5,
+    "stall": 1,
+    "compact": 2,
+    "transfer": 0.5,
+}
 """The methods of Player, and how often each is drawn."""
 _OPTIONAL = {"echo": 3}
 """More of them, for clusters whose random runs have these events."""
@@ -191,10 +202,22 @@ class Player:
 class Guide:
     """Draws schedules, and learns from the abstract states that they reach."""
 
-    def __init__(self, cluster: type[ScriptedCluster], nodes: int, random: Random, more: Mapping[str, float] | None = None) -> None:
+    def __init__(
+        self,
+        cluster: type[ScriptedCluster],
+        nodes: int,
+        random: Random,
+        more: Mapping[str, float] | None = None,
+    ) -> None:
         self._random, self._ids = random, range(1, nodes + 1)
-        self._kinds = {kind: weight for kind, weight in _KINDS.items() if kind not in ("compact", "transfer") or hasattr(cluster, kind)}
-        self._kinds |= {kind: weight for kind, weight in _OPTIONAL.items() if kind in cluster.weights}
+        self._kinds = {
+            kind: weight
+            for kind, weight in _KINDS.items()
+            if kind not in ("compact", "transfer") or hasattr(cluster, kind)
+        }
+        self._kinds |= {
+            kind: weight for kind, weight in _OPTIONAL.items() if kind in cluster.weights
+        }
         self._kinds |= more or {}
         self.visits: Counter[Hashable] = Counter()
         """The number of runs that have reached each state."""
@@ -206,9 +229,22 @@ class Guide:
         random = self._random
         start = Schedule(random.randrange(1_000_000), ())
         if self._corpus and random.random() < 0.7:
-            start = self._corpus[min(random.choices([*self._corpus], k=_RIVALS), key=self.visits.__getitem__)]
+            start = self._corpus[
+                min(random.choices([*self._corpus], k=_RIVALS), key=self.visits.__getitem__)
+            ]
         weights = varied(self._kinds, random, needed=("elect", "propose"))
-        return Schedule(start.seed, (*start.actions, *map(self._action, random.choices([*self._kinds], weights, k=_LENGTH // 2 if start.actions else _LENGTH))))
+        return Schedule(
+            start.seed,
+            (
+                *start.actions,
+                *map(
+                    self._action,
+                    random.choices(
+                        [*self._kinds], weights, k=_LENGTH // 2 if start.actions else _LENGTH
+                    ),
+                ),
+            ),
+        )
 
     def learn(self, schedule: Schedule, states: Sequence[Hashable]) -> None:
         """Note the state after each action of a schedule."""
@@ -221,4 +257,10 @@ class Guide:
         random, nodes = self._random, len(self._ids)
         node = 0 if kind != "elect" and random.random() < 0.6 else random.choice(self._ids)
         reach = random.choice([1, nodes // 2, nodes // 2, nodes - 1])
-        return Action(kind, node, tuple(random.sample(self._ids, nodes)), reach, random.choice([0, 0, 0, 1, 1, 2, 2, 3, 5]))
+        return Action(
+            kind,
+            node,
+            tuple(random.sample(self._ids, nodes)),
+            reach,
+            random.choice([0, 0, 0, 1, 1, 2, 2, 3, 5]),
+        )

@@ -54,7 +54,9 @@ def round_trip(c: ScriptedCluster, sender: int, *receivers: int) -> None:
     answer(c, sender, *receivers)
 
 
-def talk(c: ScriptedCluster, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()) -> None:
+def talk(
+    c: ScriptedCluster, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()
+) -> None:
     """The nodes of a group hear each other: see `ScriptedCluster.talk`."""
     c.talk(group, rounds, waiting)
 

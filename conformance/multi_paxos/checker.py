@@ -55,7 +55,10 @@ class Checker(PaxosChecker):
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)
         self.slots, self.hosts = SLOTS, hosts
         super().__init__(self._empty_run(translation), translation, CheckedNode, Accept)
-        self.reads = Reads(hosts, lambda some: any(q <= {*map(translation.acceptor, some)} for q in translation.quorums))
+        self.reads = Reads(
+            hosts,
+            lambda some: any(q <= {*map(translation.acceptor, some)} for q in translation.quorums),
+        )
         self._writing: dict[int, Sequence[RunOfSlots]] = {}
         """The votes that each node is writing."""
         self._chosen: list[Value] = []
@@ -90,13 +93,17 @@ class Checker(PaxosChecker):
         times, command = self._times_chosen[m.value], self.translation.command(m.value)
         if command and times > self.arrived[command]:
             sent = counted(self.arrived[command], "time")
-            raise WrongEvent(f"{command!r} was chosen in {counted(times, 'slot')}, but arrived only {sent}")
+            raise WrongEvent(
+                f"{command!r} was chosen in {counted(times, 'slot')}, but arrived only {sent}"
+            )
 
     def _empty_run(self, translation: Translation) -> Run:
         scope = Scope(acceptor=len(self.hosts), ballot=HUGE, slot=self.slots, value=HUGE)
         return Run(MultiPaxos(scope, quorums={"acceptor": translation.quorum_system}))
 
-    def _check(self, event: events.Event, sent: Sequence[messages.Message], written: Sequence[RunOfSlots]) -> None:
+    def _check(
+        self, event: events.Event, sent: Sequence[messages.Message], written: Sequence[RunOfSlots]
+    ) -> None:
         """Check the messages that left with an event, and the votes of a write that has ended."""
         if not sent and type(event) is events.BeginWrite:
             return
@@ -112,14 +119,18 @@ class Checker(PaxosChecker):
         reports = [m for m in sent if isinstance(m, _REPORTS) or hasattr(m, "commit_index")]
         claimed = max((m.commit_index for m in reports), default=0)
         if claimed > len(self._chosen):
-            raise WrongEvent(f"n{event.host} reports slots up to {claimed} as chosen, but only slots up to {len(self._chosen)} are")
+            raise WrongEvent(
+                f"n{event.host} reports slots up to {claimed} as chosen, but only slots up to {len(self._chosen)} are"
+            )
 
     @staticmethod
     def _once_for_all_nodes(sent: Iterable[messages.Message]) -> Iterator[messages.Message]:
         """The messages, without an Accept that has the very commands of the one before it, for another node."""
         before = None
         for m in sent:
-            accept = (m.ballot, m.first_slot, id(m.commands)) if isinstance(m, messages.Accept) else None
+            accept = (
+                (m.ballot, m.first_slot, id(m.commands)) if isinstance(m, messages.Accept) else None
+            )
             if accept is None or accept != before:
                 yield m
             before = accept
@@ -129,7 +140,11 @@ class Checker(PaxosChecker):
         on_disk = self.hosts[event.host].disk.storage.max_bal
         if on_disk is None or on_disk < m.ballot:
             early = type(event) is events.BeginWrite
-            raise WrongEvent(sent_before_written([m]) if early else f"n{event.host} sent {type(m).__name__}, but its ballot is not on its disk")
+            raise WrongEvent(
+                sent_before_written([m])
+                if early
+                else f"n{event.host} sent {type(m).__name__}, but its ballot is not on its disk"
+            )
 
     def _check_ready(self, event: events.Event) -> None:
         """Check what a node applies, and which reads it answers."""
@@ -149,23 +164,35 @@ class Checker(PaxosChecker):
         """A node applies the commands that were chosen, in the order of their slots."""
         following = host.applied_index + 1
         if committed.first_slot != following:
-            duty = f"slot {following:,} first" if committed.first_slot > following else "each slot once"
-            raise WrongEvent(f"n{host.id} applies slot {committed.first_slot:,} after slot {host.applied_index:,}; it must apply {duty}")
+            duty = (
+                f"slot {following:,} first"
+                if committed.first_slot > following
+                else "each slot once"
+            )
+            raise WrongEvent(
+                f"n{host.id} applies slot {committed.first_slot:,} after slot {host.applied_index:,}; it must apply {duty}"
+            )
         for s, command in enumerate(committed.commands, following):
             if s > len(self._chosen) or self._chosen[s - 1] != self.translation.value(command):
-                raise WrongEvent(f"n{host.id} applies {command!r} in slot {s}, where it was not chosen")
+                raise WrongEvent(
+                    f"n{host.id} applies {command!r} in slot {s}, where it was not chosen"
+                )
 
     def _accept_in(self, b: Ballot, s: Slot) -> Accept | None:
         """What a ballot proposes for a slot."""
         return next(iter(self.run.peek("accepts").where(("ballot", "slot"), (b, s))), None)
 
-    def _make_room(self, event: events.Event, sent: Sequence[messages.Message], written: Sequence[RunOfSlots]) -> None:
+    def _make_room(
+        self, event: events.Event, sent: Sequence[messages.Message], written: Sequence[RunOfSlots]
+    ) -> None:
         """Give the spec more slots if an event needs them."""
         needed = max([*(r.last_slot for r in written), *map(_last_slot, sent)], default=0)
         if needed <= self.slots:
             return
         if needed > MOST_SLOTS:
-            raise WrongEvent(f"n{event.host} uses slot {needed:,}; a run is checked up to slot {MOST_SLOTS:,}")
+            raise WrongEvent(
+                f"n{event.host} uses slot {needed:,}; a run is checked up to slot {MOST_SLOTS:,}"
+            )
         while self.slots < needed:
             self.slots *= 2
         wider = self._empty_run(self.translation)

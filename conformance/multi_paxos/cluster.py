@@ -18,7 +18,11 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
     checker_class = Checker
     refusals = (ProposalRefused,)
     brisk: ClassVar[Mapping[str, Any]] = {"election_ticks": 2, "heartbeat_ticks": 1}
-    weights: ClassVar[Mapping[str, float]] = {**cluster.ScriptedCluster.weights, "read": 2, "propose_batch": 1}
+    weights: ClassVar[Mapping[str, float]] = {
+        **cluster.ScriptedCluster.weights,
+        "read": 2,
+        "propose_batch": 1,
+    }
 
     def resume(self, n: int) -> None:
         """The node restarts from its disk, and its state machine has survived the crash (duty 8)."""

@@ -57,14 +57,24 @@ def slot(number: int) -> Slot:
     return Slot(number - 1)
 
 
-def stored(host: CheckedNode, a: Acceptor, translation: Translation, written: Sequence[RunOfSlots]) -> Cells:
+def stored(
+    host: CheckedNode, a: Acceptor, translation: Translation, written: Sequence[RunOfSlots]
+) -> Cells:
     """The ballot on disk, and the votes on disk in the slots of a write."""
     storage = host.disk.storage
-    found: dict[tuple[str, tuple[Any, ...]], object] = {("max_bal", (a,)): None if storage.max_bal is None else translation.ballot(storage.max_bal)}
+    found: dict[tuple[str, tuple[Any, ...]], object] = {
+        ("max_bal", (a,)): None if storage.max_bal is None else translation.ballot(storage.max_bal)
+    }
     if written:
         first, last = min(r.first_slot for r in written), max(r.last_slot for r in written)
         votes = {v.slot: v for v in storage.log.votes_from(first) if v.slot <= last}
-        found.update({("max_vote", (a, slot(s))): proposal(votes.get(s), translation) for r in written for s in range(r.first_slot, r.last_slot + 1)})
+        found.update(
+            {
+                ("max_vote", (a, slot(s))): proposal(votes.get(s), translation)
+                for r in written
+                for s in range(r.first_slot, r.last_slot + 1)
+            }
+        )
     return found
 
 
@@ -74,7 +84,10 @@ def proposal(v: Vote | None, translation: Translation) -> Proposal | None:
 
 
 def translate(
-    m: messages.Message, translation: Translation, accept_in: Callable[[Ballot, Slot], Accept | None], slots: int
+    m: messages.Message,
+    translation: Translation,
+    accept_in: Callable[[Ballot, Slot], Accept | None],
+    slots: int,
 ) -> Iterator[tuple[str, SpecMessage]]:
     """The messages of the spec for a message, each with the variable that holds it.
 

@@ -36,7 +36,12 @@ def lead(c: MultiPaxosCluster, n: int, follower: int) -> None:
         if c.role(n) == "candidate":
             ask(c, n, follower)
     rule = "A candidate chooses a ballot above all that it knows of."
-    demand(c, False, f"n{n} stood for election for {MOST_TICKS} ticks and n{follower} answered each time, but n{n} does not lead", rule)
+    demand(
+        c,
+        False,
+        f"n{n} stood for election for {MOST_TICKS} ticks and n{follower} answered each time, but n{n} does not lead",
+        rule,
+    )
 
 
 def late_vote(c: MultiPaxosCluster) -> None:
@@ -271,5 +276,13 @@ def draw_settings(random: Random) -> dict[str, Any]:
     }
 
 
-RUNS = Runs(MultiPaxosCluster, MultiPaxos, draw_settings, SCENARIOS, SETTINGS, situations=SITUATIONS, weighted=True)
+RUNS = Runs(
+    MultiPaxosCluster,
+    MultiPaxos,
+    draw_settings,
+    SCENARIOS,
+    SETTINGS,
+    situations=SITUATIONS,
+    weighted=True,
+)
 """How `impl/multi_paxos` is run."""

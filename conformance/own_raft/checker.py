@@ -68,15 +68,28 @@ class Checker:
             self._send(host, [m for m in host.sent if m not in leaves])
         except TraceMismatch as mismatch:
             self.run.back(mark)
-            state = ", ".join(f"{name} {value}" for name, value in self.steps.describe(host.position))
+            state = ", ".join(
+                f"{name} {value}" for name, value in self.steps.describe(host.position)
+            )
             # A trace says what is on the disk. Here, only the node's attributes were seen.
             why = mismatch.why.replace("its disk held", "before the crash it had")
             reason = Reason(re.sub(r"\bline\b", "event", why), mismatch.rule)
             changes = [f"{host.name} before: {state}"]
-            raise RefinementViolation(self.events, describe_event(event), changes, reason=reason) from None
+            raise RefinementViolation(
+                self.events, describe_event(event), changes, reason=reason
+            ) from None
         self._logs[event.host], self._commits[event.host] = log, shown.commit_index
         known = self.safety.commit_index(host.name)
-        self.safety.see_state(host.name, NodeFacts(shown.term, shown.role == "leader", len(log), shown.last_log_term, shown.commit_index))
+        self.safety.see_state(
+            host.name,
+            NodeFacts(
+                shown.term,
+                shown.role == "leader",
+                len(log),
+                shown.last_log_term,
+                shown.commit_index,
+            ),
+        )
         if known < shown.commit_index:
             self.safety.see_committed(host.name, known + 1, log[known : shown.commit_index])
         if self.safety.is_broken:
@@ -88,22 +101,43 @@ class Checker:
         """Take the steps to the state of a node, and compare its whole log."""
         before, known = self._logs[event.host], self._commits[event.host]
         received = event.message.shown if isinstance(event, events.Deliver) else None
-        kind = "start" if isinstance(event, events.Restart) else "step" if received is None else "receive"
+        kind = (
+            "start"
+            if isinstance(event, events.Restart)
+            else "step"
+            if received is None
+            else "receive"
+        )
         if shown.commit_index < known and kind != "start":
-            raise TraceMismatch("", "", commit_falls(host.name, known, shown.commit_index).why, rule=COMMIT_RISES)
+            raise TraceMismatch(
+                "", "", commit_falls(host.name, known, shown.commit_index).why, rule=COMMIT_RISES
+            )
         if kind == "start":
             # Each event is atomic, so the disk holds nothing that the checker has not seen.
             self.trace.unlogged[host.position].clear()
             # In the spec, only a snapshot tells a node after a crash what is committed.
-            covered = max(shown.commit_index, self.run.peek("snapshot_index", self.steps.nodes[host.position])) if shown.commit_index else 0
+            covered = (
+                max(
+                    shown.commit_index,
+                    self.run.peek("snapshot_index", self.steps.nodes[host.position]),
+                )
+                if shown.commit_index
+                else 0
+            )
             shown = shown._replace(commit_index=covered, snapshot_index=covered or None)
         entries = tuple(log[len(before) :]) if shown.role == "leader" else ()
-        self.trace.take(Line(self.events, self.events, kind, host.position, shown, received, entries))
+        self.trace.take(
+            Line(self.events, self.events, kind, host.position, shown, received, entries)
+        )
         if log is not before:
             self._entries[event.host] = list(map(self.steps.entry, log))
         wanted = self.run.peek("log", self.steps.nodes[host.position])
         if self._entries[event.host] != wanted:
-            index = next(i for i, (a, b) in enumerate(zip(self._entries[event.host], wanted, strict=True)) if a != b)
+            index = next(
+                i
+                for i, (a, b) in enumerate(zip(self._entries[event.host], wanted, strict=True))
+                if a != b
+            )
             why = f"{host.name}'s entry {index + 1} must be {self.steps.shown_entry(wanted[index])}, not {log[index]}"
             raise TraceMismatch("", "", why, rule=LOG_FROM_LEADER)
 

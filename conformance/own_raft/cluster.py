@@ -40,7 +40,14 @@ class OwnRaftCluster(cluster.ScriptedCluster):
     protocol = "your-raft"
     checker_class = Checker
     needed = ("make_node",)
-    weights: ClassVar[Mapping[str, float]] = {"message": 60, "tick": 20, "propose": 8, "crash": 1, "partition": 0.7, "connect": 5}
+    weights: ClassVar[Mapping[str, float]] = {
+        "message": 60,
+        "tick": 20,
+        "propose": 8,
+        "crash": 1,
+        "partition": 0.7,
+        "connect": 5,
+    }
     hosts: Mapping[int, Host]
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
@@ -102,7 +109,9 @@ class OwnRaftCluster(cluster.ScriptedCluster):
 
     def connect(self, n: int) -> None:
         """The node is connected to all other nodes that are up."""
-        if self.connected is not None and not all(n == peer or self._is_connected(n, peer) for peer in self.hosts):
+        if self.connected is not None and not all(
+            n == peer or self._is_connected(n, peer) for peer in self.hosts
+        ):
             self._note("connect", n)
             self._connect(n)
 
@@ -114,10 +123,16 @@ class OwnRaftCluster(cluster.ScriptedCluster):
 
     def _draw_world(self, random: Random) -> World:
         """A minority may stay down."""
-        return World(down=tuple(sorted(random.sample([*self.hosts], random.randint(0, (len(self.hosts) - 1) // 2)))))
+        return World(
+            down=tuple(
+                sorted(random.sample([*self.hosts], random.randint(0, (len(self.hosts) - 1) // 2)))
+            )
+        )
 
     def _serves(self, world: World) -> bool:
-        down = world.down if 2 * len(world.down) < len(self.hosts) else ()  # a shortened run may have fewer nodes
+        down = (
+            world.down if 2 * len(world.down) < len(self.hosts) else ()
+        )  # a shortened run may have fewer nodes
         return (not down or self._commits(down)) and self._commits(())
 
     def _commits(self, down: tuple[int, ...]) -> bool:
@@ -126,14 +141,20 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             (self.crash if n in down else self.restart)(n)
         late = up = {n: host for n, host in self.hosts.items() if host.node is not None}
         start, new = self.calls, b"after request %d: " % self.requests
-        patience = min(self.patience, _PATIENCE) + _CATCHING_UP * max(len(host.log()) for host in up.values())
+        patience = min(self.patience, _PATIENCE) + _CATCHING_UP * max(
+            len(host.log()) for host in up.values()
+        )
         for number in range(patience):
             for n in up:
                 self.tick(n)
                 if number % (_OFTEN if number < _EAGER else _SELDOM) == 0:
                     self.propose(n, new + b"command %d at node %d" % (number, n))
             self.calm(2)
-            late = {n: host for n, host in late.items() if not any(command.startswith(new) for command in host.committed)}
+            late = {
+                n: host
+                for n, host in late.items()
+                if not any(command.startswith(new) for command in host.committed)
+            }
             if not late or self.calls - start > _MOST_EVENTS:
                 return not late
         wait = f"for {patience} ticks {node_names(up)} {'was' if len(up) == 1 else 'were'} up and could talk, but n{min(late)} committed no new command"
@@ -148,7 +169,12 @@ class OwnRaftCluster(cluster.ScriptedCluster):
 
     def _change_connection(self, n: int, peer: int, *, up: bool) -> None:
         """Connect two nodes or part them, and tell both."""
-        if self.connected is None or n == peer or self._is_connected(n, peer) is up or (up and None in (self.hosts[n].node, self.hosts[peer].node)):
+        if (
+            self.connected is None
+            or n == peer
+            or self._is_connected(n, peer) is up
+            or (up and None in (self.hosts[n].node, self.hosts[peer].node))
+        ):
             return
         self.connected ^= {frozenset((n, peer))}
         self.links[n, peer].clear()
@@ -165,7 +191,9 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             waiting = self.links[n, m.receiver]
             if len(waiting) >= _FULL:
                 self._change_connection(n, m.receiver, up=False)
-            elif self._is_connected(n, m.receiver) or (self.connected is None and all(other.data != m.data for other in waiting[_BUSY:])):
+            elif self._is_connected(n, m.receiver) or (
+                self.connected is None and all(other.data != m.data for other in waiting[_BUSY:])
+            ):
                 self._send([m])
 
 

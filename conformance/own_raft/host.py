@@ -52,7 +52,10 @@ class _Contents:
 
 _KINDS: Final[dict[str, type[Any]]] = {
     OTHER: make_dataclass(OTHER, ["sender", "receiver", "own"], bases=(Sent,), eq=False),
-    **{kind: make_dataclass(kind, ["sender", "receiver", "term", *fields], bases=(Sent,), eq=False) for kind, fields in MESSAGES.items()},
+    **{
+        kind: make_dataclass(kind, ["sender", "receiver", "term", *fields], bases=(Sent,), eq=False)
+        for kind, fields in MESSAGES.items()
+    },
 }
 
 
@@ -99,7 +102,9 @@ class Host(host.Host):
         self.header, self.position, self.name = header, position, str(header.nodes[position])
         self._make_own, self._decoder = make_node, Decoder(header)
         self.disk = Disk()
-        super().__init__(SimpleNamespace(id=position + 1), random.randrange, host.CommandLog, self.disk)
+        super().__init__(
+            SimpleNamespace(id=position + 1), random.randrange, host.CommandLog, self.disk
+        )
 
     # --- Events
 
@@ -115,7 +120,9 @@ class Host(host.Host):
         self._seed_random()
         self.own = self._make_own(self.name, list(map(str, self.header.nodes)), self.disk)
         if self.own is None:
-            raise IonianError(f"{getattr(self._make_own, '__name__', 'the function')} must return a node; it returned None")
+            raise IonianError(
+                f"{getattr(self._make_own, '__name__', 'the function')} must return a node; it returned None"
+            )
         for name in (*METHODS, *ATTRIBUTES):
             if not hasattr(self.own, name):
                 raise self._lacks(name)
@@ -159,7 +166,11 @@ class Host(host.Host):
     @property
     def committed(self) -> list[bytes]:
         """The committed commands."""
-        return [] if self.own is None else [str(command).encode() for _, command in self.log()[: self.own.commit_index]]
+        return (
+            []
+            if self.own is None
+            else [str(command).encode() for _, command in self.log()[: self.own.commit_index]]
+        )
 
     def describe(self) -> str:
         """The state, in a line."""
@@ -170,7 +181,9 @@ class Host(host.Host):
         """The state, as a trace shows it. The caller has read the log."""
         found = {name: getattr(self.own, name) for name in ATTRIBUTES if name != "log"}
         try:
-            return self._decoder.state(0, found | {"last_log_index": len(log), "last_log_term": log[-1][0] if log else 0})
+            return self._decoder.state(
+                0, found | {"last_log_index": len(log), "last_log_term": log[-1][0] if log else 0}
+            )
         except BadLine as bad:
             raise IonianError(f"{self._kind}.{self._fault(bad)}") from None
 
@@ -179,7 +192,9 @@ class Host(host.Host):
         try:
             return [(term, command) for term, command in self.own.log]
         except (TypeError, ValueError):
-            raise IonianError(f'{self._kind}.log must be a list of (term, "command") pairs; got {self.own.log!r:.80}') from None
+            raise IonianError(
+                f'{self._kind}.log must be a list of (term, "command") pairs; got {self.own.log!r:.80}'
+            ) from None
 
     # --- What the node returns
 
@@ -187,13 +202,17 @@ class Host(host.Host):
         self._seed_random()
         returned = getattr(self.own, method)(*arguments)
         if isinstance(returned, Mapping | str) or not isinstance(returned, Iterable | None):
-            raise self._wrong(method, f"must return a list of messages; it returned {returned!r:.80}")
+            raise self._wrong(
+                method, f"must return a list of messages; it returned {returned!r:.80}"
+            )
         self.sent = [self._sent(method, m) for m in returned or ()]
 
     def _sent(self, method: str, m: Any) -> Sent:
         """A message that the node returned."""
         if not isinstance(m, Mapping):
-            raise self._wrong(method, f"must return a list of messages, each a dict; the list has {m!r:.80}")
+            raise self._wrong(
+                method, f"must return a list of messages, each a dict; the list has {m!r:.80}"
+            )
         found = {name: value for name, value in m.items() if name != "own"}
         data = pickle.dumps(m)
         try:
@@ -204,7 +223,10 @@ class Host(host.Host):
                 shown = self._decoder.message(0, found)
                 fields = dict(zip(MESSAGES[shown.kind], shown.said, strict=True))
                 if "entries" in fields:
-                    terms, commands = [term for term, _ in fields["entries"]], [command.encode() for _, command in fields["entries"]]
+                    terms, commands = (
+                        [term for term, _ in fields["entries"]],
+                        [command.encode() for _, command in fields["entries"]],
+                    )
                     fields["entries"] = Entries(fields["prev_log_index"] + 1, terms, commands)
                 sent = _KINDS[shown.kind](shown.source + 1, shown.target + 1, shown.term, **fields)
                 sent.shown = shown
@@ -223,7 +245,9 @@ class Host(host.Host):
     def _fault(self, bad: BadLine) -> str:
         """What is wrong with a field, without the words of a trace."""
         fault = str(bad).replace("message.", "")
-        return fault.replace("a node from the header", f"one of {', '.join(map(str, self.header.nodes))}")
+        return fault.replace(
+            "a node from the header", f"one of {', '.join(map(str, self.header.nodes))}"
+        )
 
     @property
     def _kind(self) -> str:

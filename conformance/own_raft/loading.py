@@ -19,8 +19,14 @@ def load(reference: str) -> MakeNode:
     module = _load_file(Path(place).resolve()) if place.endswith(".py") else _load_module(place)
     make_node = getattr(module, name, None)
     if not callable(make_node):
-        own = [key for key, value in vars(module).items() if callable(value) and getattr(value, "__module__", "") == module.__name__]
-        raise IonianError(f"{place} has no function `{name}`; {nearest_or(name, own, 'it must have one that makes a node')}")
+        own = [
+            key
+            for key, value in vars(module).items()
+            if callable(value) and getattr(value, "__module__", "") == module.__name__
+        ]
+        raise IonianError(
+            f"{place} has no function `{name}`; {nearest_or(name, own, 'it must have one that makes a node')}"
+        )
     found: MakeNode = make_node
     return found
 
@@ -32,7 +38,9 @@ def _load_module(name: str) -> ModuleType:
     except ModuleNotFoundError as error:
         if error.name is None or not f"{name}.".startswith(f"{error.name}."):
             raise  # the module exists, and imports another one that does not
-        raise IonianError(f"there is no module `{name}`; for a file, write path/to/file.py:function") from None
+        raise IonianError(
+            f"there is no module `{name}`; for a file, write path/to/file.py:function"
+        ) from None
 
 
 @functools.cache

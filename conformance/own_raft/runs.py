@@ -30,4 +30,14 @@ def runs_of(make_node: str) -> Runs:
     def draw_settings(random: Random) -> dict[str, Any]:
         return {"make_node": make_node, **({} if random.random() < 0.5 else {"crashes": False})}
 
-    return Runs(OwnRaftCluster, AnyRaft, draw_settings, {}, {}, situations=SITUATIONS, guided_runs=0, make_node=make_node, proof="any-raft")
+    return Runs(
+        OwnRaftCluster,
+        AnyRaft,
+        draw_settings,
+        {},
+        {},
+        situations=SITUATIONS,
+        guided_runs=0,
+        make_node=make_node,
+        proof="any-raft",
+    )

@@ -29,9 +29,24 @@ from dataclasses import replace
 from itertools import islice
 from typing import Any, TypeAlias
 
-from conformance.judging.checker import Cells, RefinementChecker, Sent, Unreadable, WrongEvent, changed_cells, different_cells, key_of
+from conformance.judging.checker import (
+    Cells,
+    RefinementChecker,
+    Sent,
+    Unreadable,
+    WrongEvent,
+    changed_cells,
+    different_cells,
+    key_of,
+)
 from conformance.judging.search import StepSearch
-from conformance.judging.violation import NO_MESSAGE, NOT_SENT, Difference, sent_before_written, wrong_message
+from conformance.judging.violation import (
+    NO_MESSAGE,
+    NOT_SENT,
+    Difference,
+    sent_before_written,
+    wrong_message,
+)
 from conformance.paxos.translation import Translation
 from impl.host import events
 from model_check.behaviour.run import Run
@@ -69,9 +84,16 @@ class PaxosChecker(RefinementChecker):
         """Check the state after an event."""
         self.events += 1
         if self.events == 1 and (separate := self.translation.separate_quorums()):
-            raise self.describe_violation(event, [], [], f"{separate} are quorums without a common member, so two values could be chosen")
+            raise self.describe_violation(
+                event,
+                [],
+                [],
+                f"{separate} are quorums without a common member, so two values could be chosen",
+            )
         if isinstance(event, (events.Propose, events.ProposeBatch)):
-            self.arrived.update([event.command] if isinstance(event, events.Propose) else event.commands)
+            self.arrived.update(
+                [event.command] if isinstance(event, events.Propose) else event.commands
+            )
             return
         try:
             self.check(event)
@@ -93,9 +115,19 @@ class PaxosChecker(RefinementChecker):
     def abstract_state(self) -> Hashable:
         """For each acceptor: the rank of its ballot, whether the ballot is its own, and for which of the three latest proposals it has voted."""
         ballots, latest = self.run.peek("max_bal"), list(islice(reversed(self.voters.items()), 3))
-        order = sorted({b for b in ballots.values() if b is not None} | {m.ballot for m, _ in latest})
-        acceptors = [(order.index(b), self.translation.is_own(a, b), *(a in voters for _, voters in latest)) for a, b in ballots.items() if b is not None]
-        return *sorted(acceptors), *(order.index(m.ballot) for m, _ in latest), len({m.value for m, _ in latest})
+        order = sorted(
+            {b for b in ballots.values() if b is not None} | {m.ballot for m, _ in latest}
+        )
+        acceptors = [
+            (order.index(b), self.translation.is_own(a, b), *(a in voters for _, voters in latest))
+            for a, b in ballots.items()
+            if b is not None
+        ]
+        return (
+            *sorted(acceptors),
+            *(order.index(m.ballot) for m, _ in latest),
+            len({m.value for m, _ in latest}),
+        )
 
     # --- Steps
 
@@ -109,24 +141,56 @@ class PaxosChecker(RefinementChecker):
             stored: the acceptor's state on disk, as far as it can have changed.
         """
         run = self.run
-        missing = dict.fromkeys((variable, m) for variable, m in sent if m not in run.peek(variable))
-        changed = {cell: value for cell, value in stored.items() if run.peek(cell[0], *cell[1]) != value}
+        missing = dict.fromkeys(
+            (variable, m) for variable, m in sent if m not in run.peek(variable)
+        )
+        changed = {
+            cell: value for cell, value in stored.items() if run.peek(cell[0], *cell[1]) != value
+        }
         if not missing and not changed:
             return
-        steps = dict.fromkeys([*map(self._step_for, missing), *self._steps_to(a, changed), *self._reported_votes(a, missing)])
-        ordered = [step for step in sorted(steps, key=_rank) if not (self._is_late(a, step) and self._take_earlier(a, step))]
+        steps = dict.fromkeys(
+            [
+                *map(self._step_for, missing),
+                *self._steps_to(a, changed),
+                *self._reported_votes(a, missing),
+            ]
+        )
+        ordered = [
+            step
+            for step in sorted(steps, key=_rank)
+            if not (self._is_late(a, step) and self._take_earlier(a, step))
+        ]
         mark = run.mark()
         for step in ordered:
             self._take(event, a, step)
         differences = different_cells(run, stored)
-        others = sorted((cell for cell in run.touched(mark) if cell[1] and cell not in stored), key=repr)
-        differences += [Difference(name, key_of(keys), run.peek(name, *keys), "the old value") for name, keys in others]
-        early = _replies(event.messages) if differences and isinstance(event, events.BeginWrite) else []
-        differences += [d for variable, m in missing if m not in run.peek(variable) for d in self._unknown_message(variable, m)]
+        others = sorted(
+            (cell for cell in run.touched(mark) if cell[1] and cell not in stored), key=repr
+        )
+        differences += [
+            Difference(name, key_of(keys), run.peek(name, *keys), "the old value")
+            for name, keys in others
+        ]
+        early = (
+            _replies(event.messages) if differences and isinstance(event, events.BeginWrite) else []
+        )
+        differences += [
+            d
+            for variable, m in missing
+            if m not in run.peek(variable)
+            for d in self._unknown_message(variable, m)
+        ]
         if differences:
-            found = self.describe_violation(event, self.undo(mark), differences, sent_before_written(early))
+            found = self.describe_violation(
+                event, self.undo(mark), differences, sent_before_written(early)
+            )
             wrong = wrong_message(f"n{event.host}", differences)
-            raise replace(found, changes=changed_cells(run, stored), reason=Reason(wrong, "") if wrong else None)
+            raise replace(
+                found,
+                changes=changed_cells(run, stored),
+                reason=Reason(wrong, "") if wrong else None,
+            )
         self.search.refusals.clear()
 
     def _step_for(self, sent: tuple[str, Any]) -> Step:
@@ -203,19 +267,29 @@ class PaxosChecker(RefinementChecker):
     def _is_late(self, a: Acceptor, step: Step) -> bool:
         """Whether a step is an acceptor's in a ballot that it has left behind."""
         promised = self.run.peek("max_bal", a)
-        return promised is not None and ((step[1] == VOTE and step[0] < promised) or (step[1] == PROMISE and step[0] <= promised))
+        return promised is not None and (
+            (step[1] == VOTE and step[0] < promised) or (step[1] == PROMISE and step[0] <= promised)
+        )
 
     def _take_earlier(self, a: Acceptor, step: Step) -> bool:
         """Take an acceptor's step before its first one in a higher ballot. False, and the run as before, if that changes any other effect."""
         run, (_, action, m) = self.run, step
-        position = next((i for i, other in enumerate(run.steps) if _is_reply_after(other, a, step)), None)
+        position = next(
+            (i for i, other in enumerate(run.steps) if _is_reply_after(other, a, step)), None
+        )
         if position is None:
             return False
-        cells: list[tuple[Any, ...]] = [("max_bal", a)] if action == PROMISE else [("max_bal", a), ("max_vote", a, *_slot(m))]
+        cells: list[tuple[Any, ...]] = (
+            [("max_bal", a)] if action == PROMISE else [("max_bal", a), ("max_vote", a, *_slot(m))]
+        )
         start, end = run.marks()[position], [run.peek(*cell) for cell in cells]
         known, later = run.added(start), self.undo(start)
         possible = run.take(action, a, m) and run.take_all(later)
-        if possible and end == [run.peek(*cell) for cell in cells] and all(member in run.peek(name) for name, _, member in known):
+        if (
+            possible
+            and end == [run.peek(*cell) for cell in cells]
+            and all(member in run.peek(name) for name, _, member in known)
+        ):
             if action == VOTE:
                 self._count(a, m)
             return True
@@ -229,7 +303,11 @@ class PaxosChecker(RefinementChecker):
         """A message that the spec has not sent, and the one that it has sent instead."""
         yield Difference(variable, "", NO_MESSAGE, m)
         same = [name for name in ("acceptor", "ballot", "slot") if hasattr(m, name)]
-        instead = (other for other in self.run.peek(variable) if all(getattr(other, name) == getattr(m, name) for name in same))
+        instead = (
+            other
+            for other in self.run.peek(variable)
+            if all(getattr(other, name) == getattr(m, name) for name in same)
+        )
         yield from (Difference(variable, "", other, NOT_SENT) for other in islice(instead, 1))
 
 

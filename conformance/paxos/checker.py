@@ -30,7 +30,10 @@ class Checker(PaxosChecker):
 
     def __init__(self, hosts: Mapping[int, CheckedNode]) -> None:
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)
-        spec = Paxos(Scope(acceptor=len(hosts), ballot=HUGE, value=HUGE), quorums={"acceptor": translation.quorum_system})
+        spec = Paxos(
+            Scope(acceptor=len(hosts), ballot=HUGE, value=HUGE),
+            quorums={"acceptor": translation.quorum_system},
+        )
         super().__init__(Run(spec), translation, CheckedNode, Accept)
         self.hosts = hosts
         self._chosen: set[bytes] = set()
@@ -52,14 +55,25 @@ class Checker(PaxosChecker):
             case events.BeginWrite(messages=[]):
                 pass
             case events.BeginWrite(messages=sent) | events.FinishWrite(messages=sent):
-                translated = [record for m in sent if (record := translate(m, self.translation)) is not None]
-                self.follow(event, self.translation.acceptor(host.id), translated, stored(host, self.translation))
+                translated = [
+                    record for m in sent if (record := translate(m, self.translation)) is not None
+                ]
+                self.follow(
+                    event,
+                    self.translation.acceptor(host.id),
+                    translated,
+                    stored(host, self.translation),
+                )
             case events.Crash():
-                self.follow(event, self.translation.acceptor(host.id), [], stored(host, self.translation))
+                self.follow(
+                    event, self.translation.acceptor(host.id), [], stored(host, self.translation)
+                )
             case _:
                 chosen = None if host.node is None else host.node.chosen
                 if chosen is not None and chosen not in self._chosen:
-                    raise WrongEvent(f"n{host.id} takes {chosen!r} as chosen, but {self._support(chosen)}")
+                    raise WrongEvent(
+                        f"n{host.id} takes {chosen!r} as chosen, but {self._support(chosen)}"
+                    )
 
     def choose(self, m: Accept) -> None:
         """A quorum has voted for a proposal."""
@@ -67,9 +81,15 @@ class Checker(PaxosChecker):
 
     def _support(self, command: bytes) -> str:
         """How many nodes voted for a command that was not chosen, in each ballot."""
-        votes = {m.ballot: len(voters) for m, voters in self.voters.items() if self.translation.command(m.value) == command}
+        votes = {
+            m.ballot: len(voters)
+            for m, voters in self.voters.items()
+            if self.translation.command(m.value) == command
+        }
         if not votes:
             return "no node accepted it"
         ballots = self.translation.legend()
-        counts = listed(f"{votes[ballot]} in ballot {ballots[f'ballot={ballot}']}" for ballot in sorted(votes))
+        counts = listed(
+            f"{votes[ballot]} in ballot {ballots[f'ballot={ballot}']}" for ballot in sorted(votes)
+        )
         return f"no quorum accepted it in one ballot: of {len(self.hosts)} nodes, only {counts}"

@@ -82,5 +82,15 @@ def draw_settings(random: Random) -> dict[str, Any]:
     return {"retry_ticks": random.choice([1, 2, 5]), "backoff_ticks": random.choice([1, 2, 5])}
 
 
-RUNS = Runs(PaxosCluster, Paxos, draw_settings, SCENARIOS, SETTINGS, Workload("decree"), weighted=True, guided_runs=0, proof="paxos")
+RUNS = Runs(
+    PaxosCluster,
+    Paxos,
+    draw_settings,
+    SCENARIOS,
+    SETTINGS,
+    Workload("decree"),
+    weighted=True,
+    guided_runs=0,
+    proof="paxos",
+)
 """How `impl/paxos` is run. Plain chance finds more here than guided runs (`docs/performance.md`)."""

@@ -34,8 +34,14 @@ class Translation:
     def legend(self) -> dict[str, str]:
         """What acceptors, ballots and values of the spec stand for."""
         acceptors = {repr(a): f"n{n}" for n, a in self._acceptors.items()}
-        ballots = {f"ballot={number}": describe_ballot(ballot) for ballot, number in sorted(self._ballots.items())}
-        values = {repr(v): repr(command) if command else "the no-op" for command, v in self._values.items()}
+        ballots = {
+            f"ballot={number}": describe_ballot(ballot)
+            for ballot, number in sorted(self._ballots.items())
+        }
+        values = {
+            repr(v): repr(command) if command else "the no-op"
+            for command, v in self._values.items()
+        }
         return acceptors | ballots | values
 
     def quorum_system(self, _: int) -> tuple[frozenset[int], ...]:
@@ -56,7 +62,9 @@ class Translation:
         """A ballot's number in the order of all ballots: by rounds, then by proposers."""
         found = self._ballots.get(b)
         if found is None:
-            found = self._ballots[b] = Ballot((b.round - 1) * len(self._acceptors) + self._acceptors[b.proposer].number)
+            found = self._ballots[b] = Ballot(
+                (b.round - 1) * len(self._acceptors) + self._acceptors[b.proposer].number
+            )
         return found
 
     def is_own(self, a: Acceptor, b: Ballot) -> bool:
@@ -84,7 +92,9 @@ class Translation:
         return None if p is None else self.proposal(p.ballot, p.value)
 
 
-def _minimal_quorums(acceptors: dict[int, Acceptor], system: impl.QuorumSystem | None) -> list[Set[Acceptor]]:
+def _minimal_quorums(
+    acceptors: dict[int, Acceptor], system: impl.QuorumSystem | None
+) -> list[Set[Acceptor]]:
     """The quorums that contain no smaller one."""
     sizes = [len(acceptors) // 2 + 1] if system is None else range(1, len(acceptors) + 1)
     found: list[Set[Acceptor]] = []

@@ -82,7 +82,9 @@ class Checker(RefinementChecker):
         run = _new_run(len(hosts), next(iter(hosts.values())).config)
         self.translation = Translation(lambda: run.peek("committed"))
         super().__init__(RaftSearch(run, self.translation), self.translation.legend)
-        self.nodes = {n: NodeState(host, Node(n - 1), view_of(_node(host))) for n, host in hosts.items()}
+        self.nodes = {
+            n: NodeState(host, Node(n - 1), view_of(_node(host))) for n, host in hosts.items()
+        }
         self.comparison = Comparison(self.run, self.translation, self.nodes.values())
         self.rules = Rules(run, hosts)
         self.reads, self.beliefs = self.rules.reads, self.rules.beliefs
@@ -131,7 +133,12 @@ class Checker(RefinementChecker):
         terms, lengths = (sorted({*column}) for column in zip(*ends.values(), strict=True))
         best = logs[max(ends, key=ends.__getitem__)]
         nodes = [
-            (self.run.peek("role", n) is Role.LEADER, terms.index(term), lengths.index(length), logs[n][-1:] != best[length - 1 : length])
+            (
+                self.run.peek("role", n) is Role.LEADER,
+                terms.index(term),
+                lengths.index(length),
+                logs[n][-1:] != best[length - 1 : length],
+            )
             for n, (term, length) in ends.items()
         ]
         return *sorted(nodes), len(self.run.peek("committed")) < len(best)
@@ -149,19 +156,38 @@ class Checker(RefinementChecker):
         if view.role is Role.LEADER and view.last_index > t.view.last_index:
             appended = entries_of(node, t.view.last_index + 1, view.last_index)
         belief = self._watches[event.host].observe(event, view, appended)
-        if not changed and belief is None and not (type(event) is events.Deliver and type(event.message) in HANDLERS):
+        if (
+            not changed
+            and belief is None
+            and not (type(event) is events.Deliver and type(event.message) in HANDLERS)
+        ):
             return
-        written = t.state.host.disk.storage.last_index() if view.commit_index > t.view.commit_index else None
+        written = (
+            t.state.host.disk.storage.last_index()
+            if view.commit_index > t.view.commit_index
+            else None
+        )
         t.pending.append(NodeEvent(self.events, event, view, changed, appended, belief, written))
         t.view = view
 
     def _show_to_monitor(self, n: int, node: Raft, view: View) -> None:
         name = f"n{n}"
         known, last = self.safety.commit_index(name), min(view.commit_index, view.last_index)
-        self.safety.see_state(name, NodeFacts(view.current_term, view.role is Role.LEADER, view.last_index, view.last_term, view.commit_index))
+        self.safety.see_state(
+            name,
+            NodeFacts(
+                view.current_term,
+                view.role is Role.LEADER,
+                view.last_index,
+                view.last_term,
+                view.commit_index,
+            ),
+        )
         if known < last and (first := max(known + 1, node.log.first_index())) <= last:
             entries = entries_of(node, first, last)
-            self.safety.see_committed(name, first, zip(entries.terms, entries.commands, strict=True))
+            self.safety.see_committed(
+                name, first, zip(entries.terms, entries.commands, strict=True)
+            )
 
     def _read(self, t: TrackedNode, event: events.Read) -> None:
         self.reads.asked(event.context, len(self.run.peek("committed")), event.host)
@@ -193,9 +219,19 @@ class Checker(RefinementChecker):
         sent = event.messages + [m for m in ready.messages_after_write if isinstance(m, Append)]
         if leads or any(isinstance(m, Append) for m in sent):
             # A node that was deposed since its last Ready may still send what it made as leader.
-            led = len(t.writing) if leads else max((i for i, e in enumerate(t.writing, 1) if e.view.role is Role.LEADER), default=0)
+            led = (
+                len(t.writing)
+                if leads
+                else max(
+                    (i for i, e in enumerate(t.writing, 1) if e.view.role is Role.LEADER), default=0
+                )
+            )
             batch = [e for e in t.writing[:led] if not _waits_with_reply(e)]
-            t.writing = [replace(e, view=t.writing[led - 1].view) for e in t.writing[:led] if _waits_with_reply(e)] + t.writing[led:]
+            t.writing = [
+                replace(e, view=t.writing[led - 1].view)
+                for e in t.writing[:led]
+                if _waits_with_reply(e)
+            ] + t.writing[led:]
             self._explain(t, batch, event.messages)
             self.search.send(s, sent)
             self.reads.confirm(event.host)
@@ -204,7 +240,9 @@ class Checker(RefinementChecker):
             self._compare(t, mark, event, event.messages, batch)
         elif differences := self.comparison.of_messages(mark, event.messages):
             note = sent_before_written([m for m in event.messages if _waits(m)])
-            raise self._violation(t, mark, event, differences, note, batch=t.writing, sent=event.messages)
+            raise self._violation(
+                t, mark, event, differences, note, batch=t.writing, sent=event.messages
+            )
         self._empty = 0 if _holds_work(ready) else self._empty + 1
         if self._empty >= ENDLESS:
             raise WrongEvent(f"n{s.host.id} hands out empty Readys without end")
@@ -239,7 +277,14 @@ class Checker(RefinementChecker):
         storage = s.host.disk.storage
         hard_state, last = storage.hard_state(), storage.last_index()
         covered = int(snapshot_index(s))
-        s.view = View(hard_state.current_term, hard_state.voted_for, Role.FOLLOWER, covered, last, storage.term(last))
+        s.view = View(
+            hard_state.current_term,
+            hard_state.voted_for,
+            Role.FOLLOWER,
+            covered,
+            last,
+            storage.term(last),
+        )
         s.commit_index = s.applied = covered
         self.comparison.note(s, 1)
         self._compare(t, mark, event, [], [e for e in batch if e.changed])
@@ -267,14 +312,18 @@ class Checker(RefinementChecker):
         self.search.refusals.clear()
         return self.run.mark()
 
-    def _explain(self, t: TrackedNode, batch: Iterable[NodeEvent], sent: Sequence[messages.Message] = ()) -> None:
+    def _explain(
+        self, t: TrackedNode, batch: Iterable[NodeEvent], sent: Sequence[messages.Message] = ()
+    ) -> None:
         for e in batch:
             mark = self.run.mark()
             self.search.explain(t.state, e, sent)
             self.comparison.note_written(t.state, e)
             found = self.comparison.of_view(t.state, e.view)
             if found and not self._explain_otherwise(t, e, mark, sent):
-                raise self._violation(t, mark, e.event, found, number=e.number, batch=[e], after=e.view)
+                raise self._violation(
+                    t, mark, e.event, found, number=e.number, batch=[e], after=e.view
+                )
             self.search.acknowledge_commit(t.state, e, sent)
             t.state.commit_index = e.view.commit_index
             try:
@@ -285,21 +334,37 @@ class Checker(RefinementChecker):
             except WrongEvent as error:
                 raise self._broken_rule(t, e.event, error, e.number) from None
 
-    def _explain_otherwise(self, t: TrackedNode, e: NodeEvent, mark: int, sent: Sequence[messages.Message]) -> bool:
+    def _explain_otherwise(
+        self, t: TrackedNode, e: NodeEvent, mark: int, sent: Sequence[messages.Message]
+    ) -> bool:
         """Search for other steps than the guessed ones. If there are none, take the guessed ones again."""
         self.run.back(mark)
-        if self.search.reach(lambda: not self.comparison.of_view(t.state, e.view), self._candidates(t, [e], e.view), t.state.node, OF_OTHER_EVENTS):
+        if self.search.reach(
+            lambda: not self.comparison.of_view(t.state, e.view),
+            self._candidates(t, [e], e.view),
+            t.state.node,
+            OF_OTHER_EVENTS,
+        ):
             return True
         self.search.refusals.clear()
         self.search.explain(t.state, e, sent)
         return False
 
-    def _compare(self, t: TrackedNode, mark: int, event: events.Event, sent: Sequence[messages.Message], batch: Sequence[NodeEvent] = ()) -> None:
+    def _compare(
+        self,
+        t: TrackedNode,
+        mark: int,
+        event: events.Event,
+        sent: Sequence[messages.Message],
+        batch: Sequence[NodeEvent] = (),
+    ) -> None:
         differences = self.comparison.of_node(t.state) + self.comparison.of_messages(mark, sent)
         if differences:
             raise self._violation(t, mark, event, differences, batch=batch, sent=sent)
 
-    def _broken_rule(self, t: TrackedNode, event: events.Event, error: WrongEvent, number: int = 0) -> RefinementViolation:
+    def _broken_rule(
+        self, t: TrackedNode, event: events.Event, error: WrongEvent, number: int = 0
+    ) -> RefinementViolation:
         self.search.refusals.clear()
         found = self._violation(t, self.run.mark(), event, note=str(error), number=number)
         if error.rule:
@@ -326,25 +391,43 @@ class Checker(RefinementChecker):
         steps = self.undo(mark)
         found = self.describe_violation(event, steps, differences, note)
         found.changes = self.comparison.changes(s, after, sent)
-        found.reason = explain_differences(differences, self.run, reached, view, s.node, event, batch)
+        found.reason = explain_differences(
+            differences, self.run, reached, view, s.node, event, batch
+        )
         if not steps and not found.refusals:
-            found.close = self.search.closest_steps([d.variable for d in differences], self._candidates(t, batch, view), s.node)
+            found.close = self.search.closest_steps(
+                [d.variable for d in differences], self._candidates(t, batch, view), s.node
+            )
         found.number = number or self.events
-        found.since = [f"event {e.number}, {describe_event(e.event)}" for e in batch if e.event is not event]
-        found.false_helpers = [d for step in steps[-1:] for d in false_helpers(self.run.protocol, reached, step)]
+        found.since = [
+            f"event {e.number}, {describe_event(e.event)}" for e in batch if e.event is not event
+        ]
+        found.false_helpers = [
+            d for step in steps[-1:] for d in false_helpers(self.run.protocol, reached, step)
+        ]
         if found.reason is not None and found.reason.rule == CANDIDATE_YIELDS:
-            found.place = ""  # the last step, a timeout, was only a try to reach the candidate's state
+            found.place = (
+                ""  # the last step, a timeout, was only a try to reach the candidate's state
+            )
         return found
 
     def _candidates(self, t: TrackedNode, batch: Sequence[NodeEvent], view: View) -> Candidates:
         """Arguments for other steps of a node."""
-        translated = [s[1] for e in batch if e.message is not None and (s := self.translation.translate(e.message)) is not None]
+        translated = [
+            s[1]
+            for e in batch
+            if e.message is not None and (s := self.translation.translate(e.message)) is not None
+        ]
         candidates: dict[type, list[object]] = {
             Node: [s.node for s in self.nodes.values() if s is not t.state],
             Term: [Term(view.current_term)],
             Index: [Index(i) for i in sorted({view.commit_index, view.last_index})],
             Value: [
-                self.translation.value(command) for e in batch if e.appended is not None for command in e.appended.commands[:1] if members_in(command) is None
+                self.translation.value(command)
+                for e in batch
+                if e.appended is not None
+                for command in e.appended.commands[:1]
+                if members_in(command) is None
             ],
         }
         for m in translated:

@@ -60,7 +60,9 @@ class RaftCluster(cluster.ScriptedCluster):
         if "spares" in config:
             config["dynamic_members"] = True
         spares = min(config.pop("spares", 0), nodes - 1)  # a shortened run may have fewer nodes
-        simulated = simulation.SimulatedCluster(self.protocol, nodes - spares, config, spares=spares)
+        simulated = simulation.SimulatedCluster(
+            self.protocol, nodes - spares, config, spares=spares
+        )
         return simulated.hosts(seed, CommandLog, tracer)
 
     def _handle(self, event: events.Event) -> None:
@@ -169,7 +171,9 @@ class RaftCluster(cluster.ScriptedCluster):
 
     # --- Members
 
-    def change_members(self, n: int, voters: tuple[int, ...], learners: tuple[int, ...] = ()) -> bool:
+    def change_members(
+        self, n: int, voters: tuple[int, ...], learners: tuple[int, ...] = ()
+    ) -> bool:
         """An operator asks a node for other members. Returns whether the node accepts."""
         if self.hosts[n].node is None or not self._config.dynamic_members or not voters:
             return False
@@ -271,7 +275,9 @@ class RaftCluster(cluster.ScriptedCluster):
     def report_losses(self) -> None:
         """Hosts hear of the snapshots that were lost, and of which they have not heard yet (duty 8)."""
         for (sender, receiver), waiting in self.links.items():
-            if (sender, receiver) in self._unreported and not any(type(m) is messages.InstallSnapshot for m in waiting):
+            if (sender, receiver) in self._unreported and not any(
+                type(m) is messages.InstallSnapshot for m in waiting
+            ):
                 self.report(sender, receiver, delivered=False)
 
     def _send(self, sent: list[Any]) -> None:

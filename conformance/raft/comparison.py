@@ -53,20 +53,44 @@ class Comparison:
         A node may know of fewer committed entries than the spec, but not of more.
         """
         run, n = self.run, s.node
-        values = {"voted_for": mapping.node(view.voted_for), "current_term": view.current_term, "role": view.role}
-        found = [Difference(name, repr(n), spec, value) for name, value in values.items() if (spec := run.peek(name, n)) != value]
+        values = {
+            "voted_for": mapping.node(view.voted_for),
+            "current_term": view.current_term,
+            "role": view.role,
+        }
+        found = [
+            Difference(name, repr(n), spec, value)
+            for name, value in values.items()
+            if (spec := run.peek(name, n)) != value
+        ]
         if (held := len(run.peek("log", n))) != view.last_index:
-            found.append(Difference("log", repr(n), _entries(held), _entries(view.last_index), min(held, view.last_index) + 1))
+            found.append(
+                Difference(
+                    "log",
+                    repr(n),
+                    _entries(held),
+                    _entries(view.last_index),
+                    min(held, view.last_index) + 1,
+                )
+            )
         return found + self._of_commit(s, view)
 
     def of_node(self, s: NodeState) -> list[Difference]:
         """Compare all variables of one node."""
-        return different_cells(self.run, mapping.cells(s)) + self._of_commit(s, s.view) + self._of_log(s)
+        return (
+            different_cells(self.run, mapping.cells(s))
+            + self._of_commit(s, s.view)
+            + self._of_log(s)
+        )
 
     def _of_commit(self, s: NodeState, view: View) -> list[Difference]:
         """The commit index never falls, and is never beyond the spec's. It may lag behind: a node may learn of a commit later."""
         spec, found = self.run.peek("commit_index", s.node), view.commit_index
-        return [] if s.commit_index <= found <= spec else [Difference("commit_index", repr(s.node), spec, found)]
+        return (
+            []
+            if s.commit_index <= found <= spec
+            else [Difference("commit_index", repr(s.node), spec, found)]
+        )
 
     def _of_log(self, s: NodeState) -> list[Difference]:
         held, low = self.run.peek("log", s.node), self._low[s.node]
@@ -95,35 +119,60 @@ class Comparison:
             return ""
         first, last = committed.first_index, committed.last_index
         if first != s.applied + 1:
-            wrong = f"applies entry {first} again" if first <= s.applied else f"skips entry {s.applied + 1} and applies entry {first}"
+            wrong = (
+                f"applies entry {first} again"
+                if first <= s.applied
+                else f"skips entry {s.applied + 1} and applies entry {first}"
+            )
             return f"{name} {wrong}; it had applied the entries up to {s.applied}"
         if last > s.view.commit_index:
             return f"{name} applies entries up to {last}, but has committed only entries up to {s.view.commit_index}"
-        if self.translation.as_applied(self.run.peek("log", s.node)[first - 1 : last]) != self.translation.entries(committed):
+        if self.translation.as_applied(
+            self.run.peek("log", s.node)[first - 1 : last]
+        ) != self.translation.entries(committed):
             return f"{name} applies other entries at {first}..{last} than its log holds"
         s.applied = last
         return ""
 
     # --- For the report
 
-    def changes(self, s: NodeState, after: View | None, sent: Sequence[messages.Message]) -> list[str]:
+    def changes(
+        self, s: NodeState, after: View | None, sent: Sequence[messages.Message]
+    ) -> list[str]:
         """What an event changed, a line for each variable. The run must be in the state before the event."""
         run, n, view = self.run, s.node, after or s.view
         shown = after or s.host.disk.storage.hard_state()
-        values = {"current_term": shown.current_term, "voted_for": mapping.node(shown.voted_for), "role": view.role, "commit_index": view.commit_index}
+        values = {
+            "current_term": shown.current_term,
+            "voted_for": mapping.node(shown.voted_for),
+            "role": view.role,
+            "commit_index": view.commit_index,
+        }
         lines = changed_cells(run, {(name, (n,)): value for name, value in values.items()})
         held = run.peek("log", n)
         if len(held) != view.last_index:
-            lines.append(f"log[{n!r}]: {_entries(len(held))} -> {view.last_index}, the last of term {view.last_term}")
+            lines.append(
+                f"log[{n!r}]: {_entries(len(held))} -> {view.last_index}, the last of term {view.last_term}"
+            )
         translated = dict.fromkeys(self.translation.translate_all(sent))
-        return lines + [f"{variable}: + {show(m)}" for variable, m in translated if m not in run.peek(variable)]
+        return lines + [
+            f"{variable}: + {show(m)}" for variable, m in translated if m not in run.peek(variable)
+        ]
 
 
 def _entries(count: int) -> str:
     return counted(count, "entry", "entries")
 
 
-def _first_difference(s: NodeState, start: int, held: Sequence[Entry], mapped: Sequence[Entry]) -> Difference:
+def _first_difference(
+    s: NodeState, start: int, held: Sequence[Entry], mapped: Sequence[Entry]
+) -> Difference:
     there = held[start:]
     at = common_length(there, mapped)
-    return Difference("log", f"{s.node!r}, from {start + at + 1} on", tuple(there[at : at + 3]), tuple(mapped[at : at + 3]), start + at + 1)
+    return Difference(
+        "log",
+        f"{s.node!r}, from {start + at + 1} on",
+        tuple(there[at : at + 3]),
+        tuple(mapped[at : at + 3]),
+        start + at + 1,
+    )

@@ -83,11 +83,17 @@ def _store_received(search: RaftSearch, s: NodeState, writing: Sequence[NodeEven
         del search.refusals[refused:]
 
 
-def _store(search: RaftSearch, s: NodeState, e: NodeEvent, found: tuple[Entry, ...], whole: bool) -> None:
+def _store(
+    search: RaftSearch, s: NodeState, e: NodeEvent, found: tuple[Entry, ...], whole: bool
+) -> None:
     """Store the part of one event that is on disk."""
     run, n = search.run, s.node
     m = e.message
-    translated = search.translation.translate(m) if isinstance(m, (messages.AppendEntries, messages.InstallSnapshot)) else None
+    translated = (
+        search.translation.translate(m)
+        if isinstance(m, (messages.AppendEntries, messages.InstallSnapshot))
+        else None
+    )
     if translated is None:
         return
     append = translated[1]
@@ -98,6 +104,10 @@ def _store(search: RaftSearch, s: NodeState, e: NodeEvent, found: tuple[Entry, .
             search.take("restore_in_silence", n, append)
         return
     prev = int(append.prev_log_index)
-    last = append.entries.last if whole else Index(prev + common_length(append.entries.entries, found[prev:]))
+    last = (
+        append.entries.last
+        if whole
+        else Index(prev + common_length(append.entries.entries, found[prev:]))
+    )
     if last > prev and not (last <= len(log) and log[last - 1] == append.entries[last]):
         search.take("store_in_silence", n, append, last)

@@ -27,9 +27,17 @@ def demand_commit(c: RaftCluster, rule: str) -> None:
     """Node 1, the leader, must commit what a majority has acknowledged, at the latest after its next tick."""
     c.tick(1)
     talk(c, [1])
-    held = [c.hosts[1].disk.storage.last_index(), *(c.checker.run.peek("match_index", Node(0), Node(n - 1)) for n in rest(c, 1))]
+    held = [
+        c.hosts[1].disk.storage.last_index(),
+        *(c.checker.run.peek("match_index", Node(0), Node(n - 1)) for n in rest(c, 1)),
+    ]
     index, found = sorted(held)[len(held) // 2], _commit_index(c)
-    demand(c, found >= index, f"n1 has commit_index {found}, but a majority has acknowledged the entries up to {index}", rule)
+    demand(
+        c,
+        found >= index,
+        f"n1 has commit_index {found}, but a majority has acknowledged the entries up to {index}",
+        rule,
+    )
 
 
 def old_acknowledgement(c: RaftCluster) -> None:
@@ -73,8 +81,15 @@ def own_copy_is_not_written(c: RaftCluster) -> None:
     c.deliver(2, 1)
     rule = NAMED["leader counts what it has written"]
     found, written = _commit_index(c), c.hosts[1].disk.storage.last_index()
-    demand(c, found <= written, f"n1 has commit_index {found}, but a majority has on its disks only the entries up to {written}", rule)
-    demand_commit(c, "A leader's own copy counts as soon as its write ends (dissertation, section 10.2.1).")
+    demand(
+        c,
+        found <= written,
+        f"n1 has commit_index {found}, but a majority has on its disks only the entries up to {written}",
+        rule,
+    )
+    demand_commit(
+        c, "A leader's own copy counts as soon as its write ends (dissertation, section 10.2.1)."
+    )
 
 
 @with_settings()
@@ -83,7 +98,12 @@ def leader_without_a_majority(c: RaftCluster) -> None:
     leader, *followers = settled(c)
     pass_time(c, [leader, *followers[: len(followers) // 2 - 1]], LONG)
     rule = "With check_quorum, such a leader steps down (dissertation, section 6.2)."
-    demand(c, c.role(leader) != "leader", f"n{leader} has heard from no majority for {LONG} ticks, but still leads", rule)
+    demand(
+        c,
+        c.role(leader) != "leader",
+        f"n{leader} has heard from no majority for {LONG} ticks, but still leads",
+        rule,
+    )
 
 
 @with_settings()
@@ -101,7 +121,12 @@ def follower_without_a_leader(c: RaftCluster) -> None:
         c.deliver_all(other, leader)
     pass_time(c, rest(c), 2)
     rule = "With pre_vote, nodes that hear a leader help no candidate (dissertation, section 9.6)."
-    demand(c, leadership(c) == before, f"n{other} has ended the term of n{leader}, which a majority heard all the time", rule)
+    demand(
+        c,
+        leadership(c) == before,
+        f"n{other} has ended the term of n{leader}, which a majority heard all the time",
+        rule,
+    )
 
 
 @with_settings()
@@ -113,9 +138,19 @@ def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
     c.cut(leader, other)
     c.transfer(leader, other)
     rule = "A leader stops accepting commands and updates its successor, which is then elected at once (dissertation, section 3.10)."
-    demand(c, not c.propose(leader), f"n{leader} accepted a command while it handed over to n{other}", rule)
+    demand(
+        c,
+        not c.propose(leader),
+        f"n{leader} accepted a command while it handed over to n{other}",
+        rule,
+    )
     pass_time(c, rest(c), c.hosts[leader].config.election_ticks - 1)
-    demand(c, c.role(other) == "leader", f"all messages arrived, but n{other} did not take over from n{leader} within an election timeout", rule)
+    demand(
+        c,
+        c.role(other) == "leader",
+        f"all messages arrived, but n{other} did not take over from n{leader} within an election timeout",
+        rule,
+    )
 
 
 @with_settings()
@@ -130,7 +165,12 @@ def slow_transfer(c: RaftCluster) -> None:
     for _ in range(LONG // 2):
         c.tick(leader)
         talk(c, rest(c), waiting=[InstallSnapshot])
-    demand(c, c.propose(leader), f"n{leader} still refuses commands", "A leader gives up a transfer after an election timeout (dissertation, section 3.10).")
+    demand(
+        c,
+        c.propose(leader),
+        f"n{leader} still refuses commands",
+        "A leader gives up a transfer after an election timeout (dissertation, section 3.10).",
+    )
 
 
 @with_settings(max_uncommitted_bytes=40, max_inflight=2)
@@ -139,13 +179,28 @@ def silent_followers(c: RaftCluster) -> None:
     sent = []
     for _ in range(2):
         n = demand_backpressure(c, "max_uncommitted_bytes")
-        sent.append(max(len({tuple(commands) for m in waiting if (commands := commands_in(m))}) for waiting in c.links.values()))
-        demand(c, sent[-1] <= 2, f"n{n} has sent a follower {sent[-1]} unanswered batches; max_inflight is 2", "A leader waits while its window is full.")
+        sent.append(
+            max(
+                len({tuple(commands) for m in waiting if (commands := commands_in(m))})
+                for waiting in c.links.values()
+            )
+        )
+        demand(
+            c,
+            sent[-1] <= 2,
+            f"n{n} has sent a follower {sent[-1]} unanswered batches; max_inflight is 2",
+            "A leader waits while its window is full.",
+        )
         for follower in rest(c, n):
             tell(c, n, follower)
         c.isolate(n)
         pass_time(c, rest(c), 4)
-    demand(c, sent[0] <= sent[1], f"n{n}'s window has shrunk from {sent[0]} batches to {sent[1]}", "An acknowledgement frees all batches that it covers.")
+    demand(
+        c,
+        sent[0] <= sent[1],
+        f"n{n}'s window has shrunk from {sent[0]} batches to {sent[1]}",
+        "An acknowledgement frees all batches that it covers.",
+    )
 
 
 @with_settings(heartbeat_ticks=2, max_inflight=1)
@@ -160,7 +215,12 @@ def losses_under_load(c: RaftCluster) -> None:
         c.propose(leader)
         pass_time(c, rest(c), 1)
     served = leadership(c) == before and b"first" in c.hosts[leader].machine.commands
-    demand(c, served, f"n{leader} did not repair the loss while it was busy", "A leader sends heartbeats and repeats lost entries, also under load.")
+    demand(
+        c,
+        served,
+        f"n{leader} did not repair the loss while it was busy",
+        "A leader sends heartbeats and repeats lost entries, also under load.",
+    )
 
 
 @with_settings()
@@ -168,13 +228,34 @@ def snapshot_ahead_of_compaction(c: RaftCluster) -> None:
     """A node starts from a storage that still holds the entries which its snapshot covers."""
     host = c.hosts[settled(c)[0]]
     storage, index = host.disk.storage, host.applied_index
-    with patch.object(MemoryStorage, "snapshot", lambda _: Snapshot(index, storage.term(index), b"")):
+    with patch.object(
+        MemoryStorage, "snapshot", lambda _: Snapshot(index, storage.term(index), b"")
+    ):
         found = Raft(host.config, storage, lambda _: 0).commit_index
-    demand(c, found == index, f"n{host.id} starts with commit_index {found}, but its snapshot ends at {index}", "Each entry is applied once (duty 3).")
+    demand(
+        c,
+        found == index,
+        f"n{host.id} starts with commit_index {found}, but its snapshot ends at {index}",
+        "Each entry is applied once (duty 3).",
+    )
 
 
 DUTIES = {
-    3: (own_copy_is_not_written, leader_without_a_majority, follower_without_a_leader, transfer_to_a_node_that_is_behind, silent_followers, *OF_LOGS),
-    5: (old_acknowledgement, refusal_after_an_acknowledgement, leader_without_a_majority, losses_under_load, snapshot_ahead_of_compaction, slow_transfer),
+    3: (
+        own_copy_is_not_written,
+        leader_without_a_majority,
+        follower_without_a_leader,
+        transfer_to_a_node_that_is_behind,
+        silent_followers,
+        *OF_LOGS,
+    ),
+    5: (
+        old_acknowledgement,
+        refusal_after_an_acknowledgement,
+        leader_without_a_majority,
+        losses_under_load,
+        snapshot_ahead_of_compaction,
+        slow_transfer,
+    ),
 }
 """The runs, by the number of nodes."""

@@ -19,7 +19,12 @@ from spec import raft as spec
 from spec.replicated_log import Entry, Index, Term
 
 # A pre-candidate has not started an election, so the spec sees a follower.
-ROLES = {Role.LEADER: spec.Role.LEADER, Role.CANDIDATE: spec.Role.CANDIDATE, Role.FOLLOWER: spec.Role.FOLLOWER, Role.PRE_CANDIDATE: spec.Role.FOLLOWER}
+ROLES = {
+    Role.LEADER: spec.Role.LEADER,
+    Role.CANDIDATE: spec.Role.CANDIDATE,
+    Role.FOLLOWER: spec.Role.FOLLOWER,
+    Role.PRE_CANDIDATE: spec.Role.FOLLOWER,
+}
 
 
 class RaftLog(Protocol):
@@ -70,7 +75,14 @@ def view_of(node: RaftNode) -> View:
     """The present variables of a node. Raises Unreadable if the node does not have one of them."""
     try:
         log = node.log
-        return View(node.current_term, node.voted_for, ROLES[node.role], node.commit_index, log.last_index, log.last_term)
+        return View(
+            node.current_term,
+            node.voted_for,
+            ROLES[node.role],
+            node.commit_index,
+            log.last_index,
+            log.last_term,
+        )
     except AttributeError as error:
         raise Unreadable(error, RaftNode) from error
 
@@ -81,7 +93,9 @@ def entries_of(node: RaftNode, first: int, last: int) -> Entries:
     while found.last_index < last:
         more = node.log.entries(found.last_index + 1, last, 1 << 60)
         if not more.terms:
-            raise WrongEvent(f"a log that ends at {node.log.last_index} returns no entry {found.last_index + 1}")
+            raise WrongEvent(
+                f"a log that ends at {node.log.last_index} returns no entry {found.last_index + 1}"
+            )
         found = Entries(first, found.terms + more.terms, found.commands + more.commands)
     return found
 

@@ -41,7 +41,13 @@ _MESSAGES = {
 
 
 def explain_differences(
-    differences: Sequence[Difference], before: Run, by_spec: State, after: View, n: Node, event: Event, batch: Sequence[NodeEvent]
+    differences: Sequence[Difference],
+    before: Run,
+    by_spec: State,
+    after: View,
+    n: Node,
+    event: Event,
+    batch: Sequence[NodeEvent],
 ) -> Reason | None:
     """The reason for the first difference that has one.
 
@@ -82,12 +88,17 @@ class _Wrong:
         m = self.message
         if m is None or self.after.role is not Role.CANDIDATE or m.term != self.after.current_term:
             return None
-        return Reason(f"{self.n} must become follower: {self._this(m)} comes from the leader of term {m.term}", raft_rules.CANDIDATE_YIELDS)
+        return Reason(
+            f"{self.n} must become follower: {self._this(m)} comes from the leader of term {m.term}",
+            raft_rules.CANDIDATE_YIELDS,
+        )
 
     def reason(self, d: Difference) -> Reason | None:
         """What is wrong with one variable."""
         match d.variable:
-            case "current_term" if self.after.current_term < (term := self.before.peek("current_term", self.n)):
+            case "current_term" if self.after.current_term < (
+                term := self.before.peek("current_term", self.n)
+            ):
                 return term_falls(str(self.n), term, self.after.current_term)
             case "current_term" if self.after.role is Role.CANDIDATE:
                 why = f"{self.n} must start its election in term {self._by_spec('current_term')}, not {self.after.current_term}"
@@ -98,12 +109,22 @@ class _Wrong:
                 return self._log(d)
             case "commit_index":
                 return self._commit()
-            case "vote_replies" if isinstance(reply := d.implementation, VoteReply) and reply.vote_granted:
+            case "vote_replies" if (
+                isinstance(reply := d.implementation, VoteReply) and reply.vote_granted
+            ):
                 return forgets_vote(str(self.n), str(reply.candidate), reply.term)
-            case "append_replies" if isinstance(reply := d.implementation, AppendReply) and isinstance(m := self.message, messages.AppendEntries):
+            case "append_replies" if isinstance(
+                reply := d.implementation, AppendReply
+            ) and isinstance(m := self.message, messages.AppendEntries):
                 covered = m.prev_log_index + len(m.entries.terms)
-                why = wrong_fields(f"{self.n}'s AppendReply", [("match_index", covered, reply.match_index)])
-                return Reason(why, raft_rules.ACKNOWLEDGES_ITS_LOG) if reply.success and reply.match_index != covered else None
+                why = wrong_fields(
+                    f"{self.n}'s AppendReply", [("match_index", covered, reply.match_index)]
+                )
+                return (
+                    Reason(why, raft_rules.ACKNOWLEDGES_ITS_LOG)
+                    if reply.success and reply.match_index != covered
+                    else None
+                )
         return None
 
     def _vote(self, d: Difference) -> Reason | None:
@@ -111,7 +132,10 @@ class _Wrong:
         if d.implementation is None:
             return forgets_vote(name, "itself" if d.spec == self.n else str(d.spec), term)
         if d.spec is None and d.implementation == self.before.peek("voted_for", self.n):
-            return Reason(f"{name} must not keep its vote for {d.implementation} in the new term {term}", NAMED["vote once per term"])
+            return Reason(
+                f"{name} must not keep its vote for {d.implementation} in the new term {term}",
+                NAMED["vote once per term"],
+            )
         return None
 
     def _log(self, d: Difference) -> Reason | None:
@@ -123,34 +147,73 @@ class _Wrong:
         if m.term < self._by_spec("current_term"):
             return accepts_stale(name, self._this(m), m.term, self._by_spec("current_term"))
         if self.after.last_index < first <= right.last:
-            agreeing = [i for i in range(first, min(len(held), right.last) + 1) if held[i - 1] == right[i]]
+            agreeing = [
+                i for i in range(first, min(len(held), right.last) + 1) if held[i - 1] == right[i]
+            ]
             if agreeing:
                 return deletes_without_conflict(name, agreeing[0], agreeing[-1], self._this(m))
-            return Reason(f"{name} must store entry {first}: {self._this(m)} carries it", raft_rules.NEW_ENTRIES_ARE_STORED)
+            return Reason(
+                f"{name} must store entry {first}: {self._this(m)} carries it",
+                raft_rules.NEW_ENTRIES_ARE_STORED,
+            )
         if first <= len(held) and (first > right.last or held[first - 1] != right[first]):
             return keeps_conflict(name, first, len(held), self._this(m))
-        if isinstance(m, messages.AppendEntries) and isinstance(d.implementation, tuple) and d.implementation and first <= right.last:
-            return keeps_conflict(name, first, first, self._this(m))  # the entry came after the last disk write
+        if (
+            isinstance(m, messages.AppendEntries)
+            and isinstance(d.implementation, tuple)
+            and d.implementation
+            and first <= right.last
+        ):
+            return keeps_conflict(
+                name, first, first, self._this(m)
+            )  # the entry came after the last disk write
         return None
 
     def _log_without_message(self, d: Difference, held: Sequence[Entry]) -> Reason | None:
         """What a node did to its log by itself."""
         if d.implementation == () and d.position <= len(held):
             reason = deletes_without_conflict(str(self.n), d.position, len(held), "")
-            return reason._replace(rule=raft_rules.LEADER_APPENDS_ONLY) if self.after.role is Role.LEADER else reason
-        if self.after.role is Role.LEADER and d.position > len(held) and isinstance(d.implementation, tuple) and d.implementation:
+            return (
+                reason._replace(rule=raft_rules.LEADER_APPENDS_ONLY)
+                if self.after.role is Role.LEADER
+                else reason
+            )
+        if (
+            self.after.role is Role.LEADER
+            and d.position > len(held)
+            and isinstance(d.implementation, tuple)
+            and d.implementation
+        ):
             term, right = d.implementation[0].term, self._by_spec("current_term")
-            return Reason(f"{self.n}'s new entry {d.position} must have term {right}, not {term}", raft_rules.ENTRIES_OF_ITS_TERM) if term != right else None
+            return (
+                Reason(
+                    f"{self.n}'s new entry {d.position} must have term {right}, not {term}",
+                    raft_rules.ENTRIES_OF_ITS_TERM,
+                )
+                if term != right
+                else None
+            )
         return None
 
     def _commit(self) -> Reason | None:
-        m, found, before = self.message, self.after.commit_index, self.before.peek("commit_index", self.n)
+        m, found, before = (
+            self.message,
+            self.after.commit_index,
+            self.before.peek("commit_index", self.n),
+        )
         if found < before:
             return commit_falls(str(self.n), before, found)
         if not isinstance(m, messages.AppendEntries):
             return None
         covered = m.prev_log_index + len(m.entries.terms)
-        return commits_otherwise(str(self.n), found, self._by_spec("commit_index"), self._this(m), m.leader_commit, covered)
+        return commits_otherwise(
+            str(self.n),
+            found,
+            self._by_spec("commit_index"),
+            self._this(m),
+            m.leader_commit,
+            covered,
+        )
 
     def _by_spec(self, variable: str) -> Any:
         return getattr(self.by_spec, variable)[self.n]

@@ -10,14 +10,26 @@ from typing import Any
 
 from conformance.judging.progress import World
 from conformance.making.runs import Runs, with_settings
-from conformance.making.situations import MOST_TICKS, answer, propose_many, reboot, round_trip, talk, tell
+from conformance.making.situations import (
+    MOST_TICKS,
+    answer,
+    propose_many,
+    reboot,
+    round_trip,
+    talk,
+    tell,
+)
 from conformance.raft.cluster import RaftCluster
 from conformance.raft.duties import DUTIES
 from conformance.raft.interruptions import interrupt_changes
 from conformance.raft.rivalries import Rivalry
 from conformance.raft.routes.follow import stored_routes
 from conformance.raft.rules.watch import OPTIONAL_CHECKS
-from conformance.raft.situations import SITUATIONS, snapshot_under_way, terms_ahead_of_the_longest_log
+from conformance.raft.situations import (
+    SITUATIONS,
+    snapshot_under_way,
+    terms_ahead_of_the_longest_log,
+)
 from impl.raft.messages import InstallSnapshot
 from spec.deployed_raft import DeployedRaft
 

@@ -3,7 +3,15 @@
 from __future__ import annotations
 
 from conformance.making.situations import SITUATIONS as OF_LOGS
-from conformance.making.situations import deposed_without_notice, elect_among, reboot, replace_leader, rest, round_trip, talk
+from conformance.making.situations import (
+    deposed_without_notice,
+    elect_among,
+    reboot,
+    replace_leader,
+    rest,
+    round_trip,
+    talk,
+)
 from conformance.raft.cluster import RaftCluster
 from impl.raft.messages import InstallSnapshot
 

@@ -66,14 +66,25 @@ class RaftSearch(StepSearch):
             sent: the messages that leave with the same Ready.
         """
         m = e.message
-        if m is not None and type(m) in HANDLERS and (translated := self.translation.translate(m)) is not None:
+        if (
+            m is not None
+            and type(m) in HANDLERS
+            and (translated := self.translation.translate(m)) is not None
+        ):
             HANDLERS[type(m)](self, s, e, m, translated[1], sent)
         if e.changed:
             self.approach(s, e)
 
     # --- The step that handles a message. The spec takes it also where the node ignores the message, if that adds only to what the spec knows.
 
-    def _request_vote(self, s: NodeState, e: NodeEvent, m: messages.RequestVote, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
+    def _request_vote(
+        self,
+        s: NodeState,
+        e: NodeEvent,
+        m: messages.RequestVote,
+        in_spec: SpecMessage,
+        sent: Sequence[messages.Message],
+    ) -> None:
         # A denied vote tells only the term.
         granted = VoteReply(Term(m.term), s.node, Node(m.sender - 1), True)
         if granted in self.run.peek("vote_replies"):
@@ -82,14 +93,28 @@ class RaftSearch(StepSearch):
         if votes or ("vote_replies", granted) in self.translation.translate_all(sent):
             self.take("handle_request_vote", s.node, in_spec)
 
-    def _vote_reply(self, s: NodeState, e: NodeEvent, m: messages.VoteReply, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
+    def _vote_reply(
+        self,
+        s: NodeState,
+        e: NodeEvent,
+        m: messages.VoteReply,
+        in_spec: SpecMessage,
+        sent: Sequence[messages.Message],
+    ) -> None:
         run, n = self.run, s.node
         if run.peek("current_term", n) != m.term or run.peek("role", n) is not Role.CANDIDATE:
             return
         if Node(m.sender - 1) not in run.peek("votes_granted", n):
             self.take("handle_vote_reply", n, in_spec)
 
-    def _append_entries(self, s: NodeState, e: NodeEvent, m: messages.AppendEntries, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
+    def _append_entries(
+        self,
+        s: NodeState,
+        e: NodeEvent,
+        m: messages.AppendEntries,
+        in_spec: SpecMessage,
+        sent: Sequence[messages.Message],
+    ) -> None:
         if m.term != e.view.current_term:
             return  # a refusal tells only the term
         last = m.prev_log_index + len(m.entries.terms)
@@ -102,18 +127,34 @@ class RaftSearch(StepSearch):
             return  # the node has ignored the entries
         self.take("handle_append_entries", s.node, in_spec)
 
-    def _append_reply(self, s: NodeState, e: NodeEvent, m: messages.AppendReply, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
+    def _append_reply(
+        self,
+        s: NodeState,
+        e: NodeEvent,
+        m: messages.AppendReply,
+        in_spec: SpecMessage,
+        sent: Sequence[messages.Message],
+    ) -> None:
         run, n = self.run, s.node
         if run.peek("current_term", n) != m.term or run.peek("role", n) is not LEADER:
             return
         if run.peek("match_index", n, Node(m.sender - 1)) < m.match_index:
             self.take("handle_append_reply", n, in_spec)
 
-    def _install_snapshot(self, s: NodeState, e: NodeEvent, m: messages.InstallSnapshot, in_spec: SpecMessage, sent: Sequence[messages.Message]) -> None:
+    def _install_snapshot(
+        self,
+        s: NodeState,
+        e: NodeEvent,
+        m: messages.InstallSnapshot,
+        in_spec: SpecMessage,
+        sent: Sequence[messages.Message],
+    ) -> None:
         view = e.view
         if m.term < view.current_term or m.snapshot.last_index >= view.commit_index:
             self.take("handle_append_entries", s.node, in_spec)
-        elif AppendReply(Term(view.current_term), s.node, True, Index(view.commit_index)) not in self.run.peek("append_replies"):
+        elif AppendReply(
+            Term(view.current_term), s.node, True, Index(view.commit_index)
+        ) not in self.run.peek("append_replies"):
             self._approach_role(s, view)
             self.take("acknowledge_committed", s.node)
 
@@ -130,7 +171,9 @@ class RaftSearch(StepSearch):
                 self._append(n, command)
         if s.host.config.lease_ticks and run.peek("commit_index", n) < view.commit_index:
             self._end_old_leases(n)
-        while run.peek("commit_index", n) < view.commit_index and self.take("advance_commit", n, Index(view.commit_index)):
+        while run.peek("commit_index", n) < view.commit_index and self.take(
+            "advance_commit", n, Index(view.commit_index)
+        ):
             pass
 
     def _append(self, n: Node, command: bytes) -> None:
@@ -155,7 +198,9 @@ class RaftSearch(StepSearch):
 
     def _approach_role(self, s: NodeState, view: View) -> None:
         """Take the steps that lead to a term and a role."""
-        for step in steps_to_role(self.run, s.node, view.current_term, view.role, view.voted_for == s.host.id):
+        for step in steps_to_role(
+            self.run, s.node, view.current_term, view.role, view.voted_for == s.host.id
+        ):
             self.take(*step)
 
     def approach_snapshot(self, s: NodeState) -> None:
@@ -171,7 +216,11 @@ class RaftSearch(StepSearch):
         run, n = self.run, s.node
         for m in sent:
             translated = self.translation.translate(m)
-            if translated is None or not isinstance(append := translated[1], AppendEntries) or append in run.peek("append_requests"):
+            if (
+                translated is None
+                or not isinstance(append := translated[1], AppendEntries)
+                or append in run.peek("append_requests")
+            ):
                 continue
             if type(m) is messages.InstallSnapshot:
                 self.take("send_snapshot", n, Index(m.snapshot.last_index))
@@ -190,13 +239,22 @@ class RaftSearch(StepSearch):
         The leader may have made the message before it committed more. It may also send again what the receiver is known to hold. The
         receiver has that part of the leader's log on its disk, so leaving it out changes nothing.
         """
-        log, match, committed = self.run.peek("log", n), self.run.peek("match_index", n, peer), self.run.peek("commit_index", n)
+        log, match, committed = (
+            self.run.peek("log", n),
+            self.run.peek("match_index", n, peer),
+            self.run.peek("commit_index", n),
+        )
         if m.leader_commit < committed:
             m = replace(m, leader_commit=committed)
         prev, last = int(m.prev_log_index), int(m.entries.last)
         if not prev < match or not is_part_of(log, m):
             return m
-        return replace(m, prev_log_index=match, prev_log_term=log[match - 1].term, entries=Window(Index, int(match), tuple(log[match:last])))
+        return replace(
+            m,
+            prev_log_index=match,
+            prev_log_term=log[match - 1].term,
+            entries=Window(Index, int(match), tuple(log[match:last])),
+        )
 
     def acknowledge_commit(
         self, s: NodeState, e: NodeEvent, sent: Sequence[messages.Message]
@@ -218,12 +276,20 @@ class RaftSearch(StepSearch):
             if type(m) is messages.AppendReply and m.success:
                 reply = AppendReply(Term(m.term), s.node, True, Index(m.match_index))
                 if reply not in replies:
-                    more = (replace(reply, match_index=Index(i)) for i in range(m.match_index + 1, last + 1))
+                    more = (
+                        replace(reply, match_index=Index(i))
+                        for i in range(m.match_index + 1, last + 1)
+                    )
                     if (stronger := next((r for r in more if r in replies), None)) is not None:
                         self.translation.read_as(m, stronger)
 
 
-HANDLERS: dict[type, Callable[[RaftSearch, NodeState, NodeEvent, Any, SpecMessage, Sequence[messages.Message]], None]] = {
+HANDLERS: dict[
+    type,
+    Callable[
+        [RaftSearch, NodeState, NodeEvent, Any, SpecMessage, Sequence[messages.Message]], None
+    ],
+] = {
     messages.RequestVote: RaftSearch._request_vote,
     messages.VoteReply: RaftSearch._vote_reply,
     messages.AppendEntries: RaftSearch._append_entries,

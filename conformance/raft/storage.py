@@ -65,7 +65,9 @@ class StorageContract(FaultChecks):
         for run in self._runs(lambda number: number % 3 == 0):
             for number, files in run.crashes():
                 found = self._recovered(run.crashed(files))
-                assert found in run.allowed(number), f"after a crash in the last of {run.writes[: number + 1]}, the storage holds {found}"
+                assert found in run.allowed(number), (
+                    f"after a crash in the last of {run.writes[: number + 1]}, the storage holds {found}"
+                )
 
     def test_a_storage_goes_on_after_a_crash(self) -> None:
         """What is written after a crash is there when the storage is opened again."""
@@ -76,4 +78,6 @@ class StorageContract(FaultChecks):
                     storage.append(Entries(storage.last_index() + 1, [99], [b"after the crash"]))
                     storage.sync()
                     expected, synced = state(storage), contents(folder)
-                assert self._recovered(run.crashed(synced)) == expected, f"opened twice after a crash in the last of {run.writes[: number + 1]}"
+                assert self._recovered(run.crashed(synced)) == expected, (
+                    f"opened twice after a crash in the last of {run.writes[: number + 1]}"
+                )

@@ -158,7 +158,9 @@ class FaultChecks(ABC):
         """A node that has forgotten its vote must not come back."""
         self._needs("notices_wipes")
         with new_run(0) as run:
-            assert _raises(partial(self.open_as, run.folder, "a", 1, False)), "a wiped folder opened"
+            assert _raises(partial(self.open_as, run.folder, "a", 1, False)), (
+                "a wiped folder opened"
+            )
 
     def test_a_later_format_is_refused(self) -> None:
         """An old release must not take a new format for a torn end."""
@@ -211,7 +213,9 @@ def _files_of_at_most(size: int) -> Iterator[None]:
 def _append(storage: WritableStorage, command: bytes) -> None:
     if storage.hard_state().current_term == 0:
         storage.set_hard_state(HardState(1))
-    storage.append(Entries(storage.last_index() + 1, [storage.hard_state().current_term], [command]))
+    storage.append(
+        Entries(storage.last_index() + 1, [storage.hard_state().current_term], [command])
+    )
     storage.sync()
 
 

@@ -72,8 +72,14 @@ class Run:
             self.write(storage)
             if synced(number):
                 storage.sync()
-                lost = [name for name, (inode, content) in _files(self.folder).items() if content and self._on_disk.get(inode) != content]
-                assert not lost, f"sync returned, but {lost[0]} was not handed to os.fsync after its last change"
+                lost = [
+                    name
+                    for name, (inode, content) in _files(self.folder).items()
+                    if content and self._on_disk.get(inode) != content
+                ]
+                assert not lost, (
+                    f"sync returned, but {lost[0]} was not handed to os.fsync after its last change"
+                )
             self.files.append(_files(self.folder))
             self.synced.append(number if synced(number) else self.synced[-1])
         self.last_state = state(storage)
@@ -107,19 +113,35 @@ class Run:
         if kind == "restore":
             return kind, (Snapshot(last + random.randint(1, 3), term, b"state of the leader"),)
         start, count = random.randint(max(first, last - 1), last + 1), random.randint(1, 3)
-        return "append", (Entries(start, [term] * count, [b"%d" % random.randrange(1000) for _ in range(count)]),)
+        return "append", (
+            Entries(start, [term] * count, [b"%d" % random.randrange(1000) for _ in range(count)]),
+        )
 
     def crashes(self) -> Iterator[tuple[int, dict[str, bytes]]]:
         """What crashes may leave, each with the number of writes that were made before the interrupted one."""
         for number in range(_WRITES):
-            before, after = ({name: content for name, (_, content) in files.items()} for files in self.files[number : number + 2])
+            before, after = (
+                {name: content for name, (_, content) in files.items()}
+                for files in self.files[number : number + 2]
+            )
             yield number, before
             for name, new in after.items():
-                old, on_disk = before.get(name, b""), self._on_disk.get(self.files[number + 1][name][0], b"")
-                kept = max(len(part) for part in (old, old.rstrip(b"\0"), on_disk, b"") if new.startswith(part))
+                old, on_disk = (
+                    before.get(name, b""),
+                    self._on_disk.get(self.files[number + 1][name][0], b""),
+                )
+                kept = max(
+                    len(part)
+                    for part in (old, old.rstrip(b"\0"), on_disk, b"")
+                    if new.startswith(part)
+                )
                 if self._synced_as.get(self.files[number + 1][name], name) != name:
                     kept = len(new)  # synced, and then renamed
-                for cut in {min(kept + 1, len(new)), max(kept, len(new) - 1), *(self.random.randint(kept, len(new)) for _ in range(_CUTS))}:
+                for cut in {
+                    min(kept + 1, len(new)),
+                    max(kept, len(new) - 1),
+                    *(self.random.randint(kept, len(new)) for _ in range(_CUTS)),
+                }:
                     if new != old:
                         yield number, {**before, name: new[:cut]}
 
@@ -134,10 +156,15 @@ class Run:
         if number in self._allowed:
             return self._allowed[number]
         found = self._allowed[number] = [state(self.expected[number + 1])]
-        for before, (method, arguments) in list(zip(self.expected, self.writes, strict=False))[self.synced[number] : number + 1]:
+        for before, (method, arguments) in list(zip(self.expected, self.writes, strict=False))[
+            self.synced[number] : number + 1
+        ]:
             found.append(state(before))
             for entries in arguments if method == "append" else ():
-                parts = (Entries(entries.first_index, entries.terms[:count], entries.commands[:count]) for count in range(len(entries)))
+                parts = (
+                    Entries(entries.first_index, entries.terms[:count], entries.commands[:count])
+                    for count in range(len(entries))
+                )
                 found += [state(after_write(before, ("append", (part,)))) for part in parts]
         return found
 
@@ -145,7 +172,10 @@ class Run:
 def state(storage: Storage) -> Any:
     """All that a node can read."""
     first, last = storage.first_index(), storage.last_index()
-    entries = [(storage.term(index), *storage.entries(index, index).commands) for index in range(first, last + 1)]
+    entries = [
+        (storage.term(index), *storage.entries(index, index).commands)
+        for index in range(first, last + 1)
+    ]
     return storage.hard_state(), storage.snapshot(), first, storage.term(first - 1), entries
 
 
@@ -157,7 +187,11 @@ def after_write(before: MemoryStorage, write: Write) -> MemoryStorage:
 
 
 def _files(folder: Path) -> Files:
-    return {str(path.relative_to(folder)): (path.stat().st_ino, _content(path)) for path in sorted(folder.rglob("*")) if path.is_file()}
+    return {
+        str(path.relative_to(folder)): (path.stat().st_ino, _content(path))
+        for path in sorted(folder.rglob("*"))
+        if path.is_file()
+    }
 
 
 def _content(path: Path) -> bytes:

@@ -129,9 +129,14 @@ class Translation:
         """The entries that a snapshot replaces. The last one has the term that the snapshot gives."""
         agreed = self._agreed()
         if last_index > len(agreed):
-            raise WrongEvent(f"a snapshot covers the log up to index {last_index}, but only {len(agreed)} entries were ever committed")
+            raise WrongEvent(
+                f"a snapshot covers the log up to index {last_index}, but only {len(agreed)} entries were ever committed"
+            )
         last = agreed[last_index - 1]
-        return (*agreed[: last_index - 1], last if last.term == last_term else Entry(Term(last_term), last.value))
+        return (
+            *agreed[: last_index - 1],
+            last if last.term == last_term else Entry(Term(last_term), last.value),
+        )
 
 
 def _described(command: bytes) -> str:

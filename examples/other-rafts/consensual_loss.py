@@ -25,7 +25,11 @@ class Network(Sender):
         await asyncio.sleep(0.001)
         if CUT_OFF & {self.sender, url}:
             raise ReceiverUnavailable
-        return json.loads(json.dumps(await self.nodes[url].receive(kind=kind, message=json.loads(json.dumps(message)))))
+        return json.loads(
+            json.dumps(
+                await self.nodes[url].receive(kind=kind, message=json.loads(json.dumps(message)))
+            )
+        )
 
 
 async def leader(nodes):
@@ -48,7 +52,9 @@ async def main():
     for port in (1, 2, 3):
         url = URL(f"http://127.0.0.1:{port}")
         applied[url] = []
-        nodes[url] = Node.from_url(url, heartbeat=0.5, processors={"put": applied[url].append}, sender=Network(url, nodes))
+        nodes[url] = Node.from_url(
+            url, heartbeat=0.5, processors={"put": applied[url].append}, sender=Network(url, nodes)
+        )
     first, *others = nodes.values()
     await first.solo()
     await first.attach_nodes([node.url for node in others])

@@ -15,7 +15,10 @@ from pyraftlog.transport import InMemoryTransport
 
 def applied(nodes):
     """The commands that each node has applied."""
-    return [[entry.value for entry in node.state.log.entries[: node.state.last_applied]] for node in nodes]
+    return [
+        [entry.value for entry in node.state.log.entries[: node.state.last_applied]]
+        for node in nodes
+    ]
 
 
 def leader(nodes):

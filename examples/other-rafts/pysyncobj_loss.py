@@ -98,7 +98,10 @@ def main():
     exchange(A, B)
 
     for number in range(12):
-        STORES[A].add(f"{number}" + " " * 20_000, callback=lambda _, error, number=number: error or acknowledged.append(number))
+        STORES[A].add(
+            f"{number}" + " " * 20_000,
+            callback=lambda _, error, number=number: error or acknowledged.append(number),
+        )
     tick(A)  # a sends a heartbeat, and appends the commands to its log
     tick(A)  # a sends them, in three messages of 4 entries
     deliver(A, B)  # b stores and acknowledges all

@@ -56,7 +56,12 @@ class Store(SyncObj):
         self.items, self.wire = [], Wire(name)
         others = [NODES[other] for other in "abc" if other != name]
         self.wire.new += others
-        super().__init__(NODES[name], others, SyncObjConf(autoTick=False, dynamicMembershipChange=True), transport=self.wire)
+        super().__init__(
+            NODES[name],
+            others,
+            SyncObjConf(autoTick=False, dynamicMembershipChange=True),
+            transport=self.wire,
+        )
 
     @replicated
     def add(self, item):

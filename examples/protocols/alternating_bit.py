@@ -7,7 +7,22 @@ but copies of an old frame can arrive for ever in place of the new one.
 
 from enum import Enum, auto
 
-from ionian import Channels, Lossy, Option, Position, Protocol, Scope, Seq, Sort, action, in_force, invariant, leads_to, record, require
+from ionian import (
+    Channels,
+    Lossy,
+    Option,
+    Position,
+    Protocol,
+    Scope,
+    Seq,
+    Sort,
+    action,
+    in_force,
+    invariant,
+    leads_to,
+    record,
+    require,
+)
 
 
 class Value(Sort):
@@ -80,7 +95,9 @@ class AlternatingBit(Protocol):
     @invariant
     def once_and_in_order(self) -> bool:
         """The delivered values are the first of the accepted ones."""
-        return len(self.delivered) <= len(self.accepted) and self.delivered == self.accepted.part(1, self.delivered.last)
+        return len(self.delivered) <= len(self.accepted) and self.delivered == self.accepted.part(
+            1, self.delivered.last
+        )
 
     @leads_to
     def every_value_arrives(self, i: Index) -> tuple[bool, bool]:

@@ -4,7 +4,21 @@ Source: Bracha, "Asynchronous Byzantine agreement protocols", 1987.
 The faulty nodes have no state: they may tell any node anything. The protocol needs n > 3f; try `--nodes 2`.
 """
 
-from ionian import Constant, Map, Option, Protocol, Scope, Set, Sort, action, in_force, invariant, leads_to, may_end, require
+from ionian import (
+    Constant,
+    Map,
+    Option,
+    Protocol,
+    Scope,
+    Set,
+    Sort,
+    action,
+    in_force,
+    invariant,
+    leads_to,
+    may_end,
+    require,
+)
 
 
 class Node(Sort):
@@ -25,7 +39,9 @@ class ByzantineBroadcast(Protocol):
     """The number of faulty nodes."""
 
     meant: Option[Value]  # the value of a correct sender; None if the sender is faulty
-    lies: Map[Node, Set[Value]]  # the values for which the faulty nodes have sent ECHO and READY to a node
+    lies: Map[
+        Node, Set[Value]
+    ]  # the values for which the faulty nodes have sent ECHO and READY to a node
     echoed: Map[Node, Option[Value]]
     ready: Map[Node, Option[Value]]
     delivered: Map[Node, Option[Value]]
@@ -73,7 +89,9 @@ class ByzantineBroadcast(Protocol):
     @leads_to
     def all_or_none(self, v: Value) -> tuple[bool, bool]:
         """If a correct sender sends a value, or a correct node delivers it, all correct nodes deliver it."""
-        return self.meant == v or any(self.delivered[p] == v for p in Node), all(self.delivered[p] == v for p in Node)
+        return self.meant == v or any(self.delivered[p] == v for p in Node), all(
+            self.delivered[p] == v for p in Node
+        )
 
     @may_end
     def all_have_echoed(self) -> bool:

@@ -3,7 +3,20 @@
 Source: Birman, Schiper and Stephenson, "Lightweight causal and atomic group multicast", 1991.
 """
 
-from ionian import History, Map, Ordered, Protocol, Scope, Set, Sort, action, invariant, leads_to, record, require
+from ionian import (
+    History,
+    Map,
+    Ordered,
+    Protocol,
+    Scope,
+    Set,
+    Sort,
+    action,
+    invariant,
+    leads_to,
+    record,
+    require,
+)
 
 
 class Node(Sort):
@@ -50,20 +63,29 @@ class CausalBroadcast(Protocol):
     def broadcast(self, n: Node) -> None:
         self.clock[n, n] += 1
         m = Message(n, Map({p: self.clock[n, p] for p in Node}))
-        self.dependencies |= {Dependency(cause, m) for cause in self.sent if self.has_delivered(n, cause)}
+        self.dependencies |= {
+            Dependency(cause, m) for cause in self.sent if self.has_delivered(n, cause)
+        }
         self.sent |= {m}
 
     @action("{n} delivers message {m.clock[m.sender]} of {m.sender}")
     def deliver(self, n: Node, m: Message) -> None:
         require(m in self.sent)
         require(m.clock[m.sender] - 1 == self.clock[n, m.sender])
-        require(all(m.clock[p] <= self.clock[n, p] for p in Node if p != m.sender), rule="causes first")
+        require(
+            all(m.clock[p] <= self.clock[n, p] for p in Node if p != m.sender), rule="causes first"
+        )
         self.clock[n, m.sender] += 1
 
     @invariant
     def causal_order(self) -> bool:
         """A node that has delivered a message has delivered its causes."""
-        return all(self.has_delivered(n, d.cause) for d in self.dependencies for n in Node if self.has_delivered(n, d.effect))
+        return all(
+            self.has_delivered(n, d.cause)
+            for d in self.dependencies
+            for n in Node
+            if self.has_delivered(n, d.effect)
+        )
 
     @leads_to
     def every_message_arrives(self, sender: Node, k: Count) -> tuple[bool, bool]:

@@ -4,7 +4,21 @@ Source: Kleppmann, "How to do distributed locking", 2016; the sequencers of Burr
 A lease may expire at any time, and its holder does not notice: it may be in a long pause.
 """
 
-from ionian import History, Map, Option, Ordered, Protocol, Scope, Sort, action, in_force, invariant, leads_to, require, witness
+from ionian import (
+    History,
+    Map,
+    Option,
+    Ordered,
+    Protocol,
+    Scope,
+    Sort,
+    action,
+    in_force,
+    invariant,
+    leads_to,
+    require,
+    witness,
+)
 
 
 class Client(Sort):

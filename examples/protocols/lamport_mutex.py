@@ -6,7 +6,20 @@ The steps are those of LamportMutex in the TLA+ examples.
 
 from enum import Enum, auto
 
-from ionian import Channels, Map, Option, Ordered, Protocol, Scope, Set, action, invariant, leads_to, record, require
+from ionian import (
+    Channels,
+    Map,
+    Option,
+    Ordered,
+    Protocol,
+    Scope,
+    Set,
+    action,
+    invariant,
+    leads_to,
+    record,
+    require,
+)
 
 
 class Node(Ordered):
@@ -36,7 +49,9 @@ class LamportMutex(Protocol):
     weakly_fair = ("receive(n, sender)", "enter(n)", "leave(n)")
 
     clock: Map[Node, Time]
-    requested: Map[tuple[Node, Node], Option[Time]]  # [n, p]: the time of p's request, as far as n knows
+    requested: Map[
+        tuple[Node, Node], Option[Time]
+    ]  # [n, p]: the time of p's request, as far as n knows
     acks: Map[Node, Set[Node]]
     inside: Set[Node]
     net: Channels[tuple[Node, Node], Message]
@@ -76,7 +91,14 @@ class LamportMutex(Protocol):
         own = self.requested[n, n]
         require(own is not None and n not in self.inside)
         require(self.acks[n] == Set(Node), rule="wait for all")
-        require(all((own, n) <= (self.requested[n, p], p) for p in Node if self.requested[n, p] is not None), rule="earliest request first")
+        require(
+            all(
+                (own, n) <= (self.requested[n, p], p)
+                for p in Node
+                if self.requested[n, p] is not None
+            ),
+            rule="earliest request first",
+        )
         self.inside |= {n}
 
     @action

@@ -5,7 +5,23 @@ An acceptor does not vote below its promise, so its earlier votes stand for its 
 A real system has three acceptors or more: try `--acceptors 3`.
 """
 
-from ionian import Map, Option, Ordered, Protocol, Quorum, Scope, Set, Sort, action, eventually, in_force, invariant, is_quorum, may_end, require
+from ionian import (
+    Map,
+    Option,
+    Ordered,
+    Protocol,
+    Quorum,
+    Scope,
+    Set,
+    Sort,
+    action,
+    eventually,
+    in_force,
+    invariant,
+    is_quorum,
+    may_end,
+    require,
+)
 
 
 class Participant(Sort):
@@ -24,7 +40,12 @@ class PaxosCommit(Protocol):
     """The transaction commits if every instance chooses "prepared", and aborts if one chooses otherwise."""
 
     default_scope = Scope(participant=2, acceptor=2, ballot=2)
-    weakly_fair = ("promise", "take_over", "accept", "learn(p)")  # not `vote`: a participant may stay silent
+    weakly_fair = (
+        "promise",
+        "take_over",
+        "accept",
+        "learn(p)",
+    )  # not `vote`: a participant may stay silent
 
     proposal: Map[tuple[Participant, Ballot], Option[bool]]  # True: prepared
     promised: Map[tuple[Participant, Acceptor], Ballot]
@@ -68,7 +89,10 @@ class PaxosCommit(Protocol):
         self.accepted_by[p, b] |= {a}
 
     def chosen(self, p: Participant, prepared: bool) -> bool:
-        return any(self.proposal[p, b] == prepared and is_quorum(self.accepted_by[p, b], Acceptor) for b in Ballot)
+        return any(
+            self.proposal[p, b] == prepared and is_quorum(self.accepted_by[p, b], Acceptor)
+            for b in Ballot
+        )
 
     @action("{p} {'commits' if commit else 'aborts'}")
     def learn(self, p: Participant, commit: bool) -> None:

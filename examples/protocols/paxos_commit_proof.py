@@ -30,7 +30,12 @@ class PaxosCommitProof(PaxosCommit):
     @lemma("commit")
     def only_the_participant_says_prepared(self) -> bool:
         """A leader proposes "prepared" only if the participant has."""
-        return all(self.says(p, Ballot(0), True) for p in Participant for b in Ballot if self.says(p, b, True))
+        return all(
+            self.says(p, Ballot(0), True)
+            for p in Participant
+            for b in Ballot
+            if self.says(p, b, True)
+        )
 
     @lemma("commit")
     def commits_have_a_reason(self) -> bool:
@@ -40,7 +45,9 @@ class PaxosCommitProof(PaxosCommit):
     @lemma("commit")
     def aborts_have_a_reason(self) -> bool:
         """If somebody has aborted, a participant has refused, or an instance has chosen "aborted"."""
-        return self.aborted == Set() or any(self.says(p, Ballot(0), False) or self.chosen(p, False) for p in Participant)
+        return self.aborted == Set() or any(
+            self.says(p, Ballot(0), False) or self.chosen(p, False) for p in Participant
+        )
 
     def says(self, p: Participant, b: Ballot, prepared: bool) -> bool:
         return self.proposal[p, b] == prepared

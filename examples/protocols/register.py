@@ -6,7 +6,21 @@ There is one writer, so a version stands for its value. A request and its reply 
 
 from enum import Enum, auto
 
-from ionian import History, Map, Ordered, Protocol, Scope, Set, Sort, action, in_force, infinitely_often, invariant, is_quorum, require
+from ionian import (
+    History,
+    Map,
+    Ordered,
+    Protocol,
+    Scope,
+    Set,
+    Sort,
+    action,
+    in_force,
+    infinitely_often,
+    invariant,
+    is_quorum,
+    require,
+)
 
 
 class Node(Sort):
@@ -38,7 +52,9 @@ class Register(Protocol):
     version: Map[Client, Version]
     replied: Map[Client, Set[Node]]
     newest_returned: History[Version]
-    returned_before: History[Map[Client, Version]]  # `newest_returned` when the client's operation began
+    returned_before: History[
+        Map[Client, Version]
+    ]  # `newest_returned` when the client's operation began
 
     def init(self) -> None:
         self.stored = Map({n: Version(0) for n in Node})
@@ -81,7 +97,11 @@ class Register(Protocol):
     @invariant
     def no_stale_read(self) -> bool:
         """An operation returns no older version than any operation that ended before it began."""
-        return all(self.version[c] >= self.returned_before[c] for c in Client if self.phase[c] == Phase.IDLE)
+        return all(
+            self.version[c] >= self.returned_before[c]
+            for c in Client
+            if self.phase[c] == Phase.IDLE
+        )
 
     @infinitely_often
     def every_operation_ends(self, c: Client) -> bool:

@@ -18,7 +18,11 @@ class RegisterProof(Register):
         """Every version stems from the writer, so none is newer than the writer's."""
         newest = self.version[Client(0)]
         at_nodes = all(self.stored[n] <= newest for n in Node)
-        return at_nodes and all(self.version[c] <= newest for c in Client) and self.newest_returned <= newest
+        return (
+            at_nodes
+            and all(self.version[c] <= newest for c in Client)
+            and self.newest_returned <= newest
+        )
 
     @lemma("storing")
     def idle_clients_have_no_replies(self) -> bool:
@@ -28,7 +32,12 @@ class RegisterProof(Register):
     @lemma("storing")
     def replies_confirm_the_store(self) -> bool:
         """A node that has answered a store has this version, or a newer one."""
-        return all(self.stored[n] >= self.version[c] for c in Client if self.phase[c] == Phase.STORE for n in self.replied[c])
+        return all(
+            self.stored[n] >= self.version[c]
+            for c in Client
+            if self.phase[c] == Phase.STORE
+            for n in self.replied[c]
+        )
 
     @lemma("storing")
     def every_quorum_has_what_was_returned(self) -> bool:
@@ -39,7 +48,11 @@ class RegisterProof(Register):
     def every_quorum_informs_a_reader(self) -> bool:
         """In each quorum, some node has told a reader a recent version, or will do so when it is asked."""
         return all(
-            any(self.returned_before[c] <= (self.version[c] if n in self.replied[c] else self.stored[n]) for n in q)
+            any(
+                self.returned_before[c]
+                <= (self.version[c] if n in self.replied[c] else self.stored[n])
+                for n in q
+            )
             for c in Client
             if self.phase[c] == Phase.QUERY
             for q in quorums(Node)
@@ -48,4 +61,8 @@ class RegisterProof(Register):
     @lemma("reading")
     def stores_are_recent(self) -> bool:
         """A client stores no older version than was returned before it began."""
-        return all(self.version[c] >= self.returned_before[c] for c in Client if self.phase[c] == Phase.STORE)
+        return all(
+            self.version[c] >= self.returned_before[c]
+            for c in Client
+            if self.phase[c] == Phase.STORE
+        )

@@ -6,7 +6,21 @@ The numbers of the nodes ascend along the ring.
 
 from enum import Enum, auto
 
-from ionian import Channels, Map, Ordered, Protocol, Reordering, Scope, action, eventually_always, in_force, invariant, may_end, next_in_ring, require
+from ionian import (
+    Channels,
+    Map,
+    Ordered,
+    Protocol,
+    Reordering,
+    Scope,
+    action,
+    eventually_always,
+    in_force,
+    invariant,
+    may_end,
+    next_in_ring,
+    require,
+)
 
 
 class Node(Ordered):

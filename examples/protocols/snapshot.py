@@ -3,7 +3,23 @@
 Source: Chandy and Lamport, "Distributed snapshots: determining global states of distributed systems", 1985.
 """
 
-from ionian import Channels, Constant, Map, Option, Ordered, Protocol, Scope, Set, Sort, action, in_force, invariant, leads_to, record, require
+from ionian import (
+    Channels,
+    Constant,
+    Map,
+    Option,
+    Ordered,
+    Protocol,
+    Scope,
+    Set,
+    Sort,
+    action,
+    in_force,
+    invariant,
+    leads_to,
+    record,
+    require,
+)
 
 
 class Node(Sort):
@@ -81,7 +97,9 @@ class Snapshot(Protocol):
     @invariant
     def the_snapshot_adds_up(self) -> bool:
         """A complete snapshot has all money, once."""
-        return not self.complete() or sum(self.saved[n] for n in Node if self.saved[n] is not None) == self.each * len(Node)
+        return not self.complete() or sum(
+            self.saved[n] for n in Node if self.saved[n] is not None
+        ) == self.each * len(Node)
 
     @leads_to
     def the_snapshot_completes(self) -> tuple[bool, bool]:

@@ -4,7 +4,20 @@ Source: Dijkstra, Feijen and van Gasteren, "Derivation of a termination detectio
 The steps are those of EWD840 in the TLA+ examples.
 """
 
-from ionian import Map, Ordered, Protocol, Scope, Set, action, in_force, invariant, leads_to, may_end, previous_in_ring, require
+from ionian import (
+    Map,
+    Ordered,
+    Protocol,
+    Scope,
+    Set,
+    action,
+    in_force,
+    invariant,
+    leads_to,
+    may_end,
+    previous_in_ring,
+    require,
+)
 
 
 class Node(Ordered):
@@ -52,7 +65,10 @@ class Termination(Protocol):
     @action("{n} passes the token to {self.token_at}")
     def pass_token(self, n: Node) -> None:
         require(self.token_at == n and n != 0)
-        require(not self.active[n] or self.black[n] or self.token_black, rule="an active node keeps the token")
+        require(
+            not self.active[n] or self.black[n] or self.token_black,
+            rule="an active node keeps the token",
+        )
         self.token_at = previous_in_ring(n)
         self.token_black = self.token_black or self.black[n]
         self.black[n] = False
@@ -61,7 +77,9 @@ class Termination(Protocol):
         return not any(self.active[n] for n in Node)
 
     def detected(self) -> bool:
-        return self.token_at == 0 and not (self.token_black or self.black[Node(0)] or self.active[Node(0)])
+        return self.token_at == 0 and not (
+            self.token_black or self.black[Node(0)] or self.active[Node(0)]
+        )
 
     @invariant
     def no_false_alarm(self) -> bool:

@@ -79,6 +79,8 @@ def _split(ready: Ready) -> Iterator[Ready]:
         yield _write(commit_index=ready.commit_index)
 
 
-def _write(max_bal: Ballot | None = None, votes: Iterable[Run] = (), commit_index: int | None = None) -> Ready:
+def _write(
+    max_bal: Ballot | None = None, votes: Iterable[Run] = (), commit_index: int | None = None
+) -> Ready:
     """A Ready with nothing but writes."""
     return Ready(max_bal, [*votes], commit_index, [], [], None)

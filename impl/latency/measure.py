@@ -26,7 +26,15 @@ _UNLIKELY = 10
 """A random time is almost never more than this many times its mean."""
 
 
-def measure(deployment: Deployment, method: Method, leader: int, client: int, fsync: int, operations: int, seed: int) -> list[int]:
+def measure(
+    deployment: Deployment,
+    method: Method,
+    leader: int,
+    client: int,
+    fsync: int,
+    operations: int,
+    seed: int,
+) -> list[int]:
     """The microseconds that each operation takes, in the order of the run.
 
     Args:
@@ -39,15 +47,35 @@ def measure(deployment: Deployment, method: Method, leader: int, client: int, fs
         seed: Determines all random choices.
     """
     if method.protocol == "paxos":  # one cluster has one value to choose
-        return [time for i in range(operations) for time in _run(deployment, method, client, client, fsync, 1, (seed << 32) + i)]
+        return [
+            time
+            for i in range(operations)
+            for time in _run(deployment, method, client, client, fsync, 1, (seed << 32) + i)
+        ]
     return _run(deployment, method, leader, client, fsync, operations, seed)
 
 
-def _run(deployment: Deployment, method: Method, leader: int, client: int, fsync: int, operations: int, seed: int) -> list[int]:
+def _run(
+    deployment: Deployment,
+    method: Method,
+    leader: int,
+    client: int,
+    fsync: int,
+    operations: int,
+    seed: int,
+) -> list[int]:
     rest = _rest(deployment, fsync)
     clocks = {n + 1: _NEVER for n in range(len(deployment.places)) if n != leader}
     settings = {"lease_ticks": _LEASE_TICKS} if method.leases else {}
-    cluster = SimulatedCluster(method.protocol, len(deployment.places), settings, links=links(deployment), disk=Constant(fsync), tick=10 * rest, clocks=clocks)
+    cluster = SimulatedCluster(
+        method.protocol,
+        len(deployment.places),
+        settings,
+        links=links(deployment),
+        disk=Constant(fsync),
+        tick=10 * rest,
+        clocks=clocks,
+    )
     watch = Stopwatch(client + 1, method.reads, operations, rest)
     run = Simulation(cluster, Workload(clients=0), seed=seed, observer=watch)
     if method.protocol != "paxos":
@@ -67,13 +95,17 @@ def _run(deployment: Deployment, method: Method, leader: int, client: int, fsync
 def links(deployment: Deployment) -> dict[Way, Link]:
     """The network between the hosts 1, 2, ... of a simulated cluster."""
     nodes = range(len(deployment.places))
-    return {(a + 1, b + 1): Link(_one_way(deployment, (a, b))) for a in nodes for b in nodes if a != b}
+    return {
+        (a + 1, b + 1): Link(_one_way(deployment, (a, b))) for a in nodes for b in nodes if a != b
+    }
 
 
 def _one_way(deployment: Deployment, way: Way) -> Latency:
     """Half a round trip. For an odd number of microseconds, one direction is rounded down and the other up."""
     up = way[0] > way[1]
-    low, more = ((time + up) // 2 for time in (deployment.round_trip(*way), deployment.jitter(*way)))
+    low, more = (
+        (time + up) // 2 for time in (deployment.round_trip(*way), deployment.jitter(*way))
+    )
     return Exponential(low, more) if more else Constant(low)
 
 
@@ -81,7 +113,10 @@ def _rest(deployment: Deployment, fsync: int) -> int:
     """A time in microseconds after which all effects of an operation have ended."""
     regions = range(len(deployment.topology.regions))
     pairs = [(a, b) for a in regions for b in regions]
-    longest = max(deployment.topology.round_trip[a][b] + _UNLIKELY * deployment.topology.jitter[a][b] for a, b in pairs)
+    longest = max(
+        deployment.topology.round_trip[a][b] + _UNLIKELY * deployment.topology.jitter[a][b]
+        for a, b in pairs
+    )
     return 2 * longest + 4 * fsync + MILLISECOND
 
 

@@ -31,10 +31,23 @@ METHODS: Final = (
     Method("raft", "raft", False, True, commit),
     Method("multi-paxos", "multi-paxos", False, True, commit),
     Method("paxos", "paxos", False, False, lambda d, _, client, fsync: decree(d, client, fsync)),
-    Method("read-index", "raft", True, True, lambda d, leader, client, _: read_index(d, leader, client)),
-    Method("quorum-read", "multi-paxos", True, False, lambda d, _, client, __: quorum_read(d, client)),
-    Method("lease-read", "raft", True, True, lambda d, leader, client, _: d.round_trip(client, leader), leases=True),
+    Method(
+        "read-index", "raft", True, True, lambda d, leader, client, _: read_index(d, leader, client)
+    ),
+    Method(
+        "quorum-read", "multi-paxos", True, False, lambda d, _, client, __: quorum_read(d, client)
+    ),
+    Method(
+        "lease-read",
+        "raft",
+        True,
+        True,
+        lambda d, leader, client, _: d.round_trip(client, leader),
+        leases=True,
+    ),
 )
 
-ANSWER: Final = tuple(method for method in METHODS if method.name in ("raft", "read-index", "lease-read"))
+ANSWER: Final = tuple(
+    method for method in METHODS if method.name in ("raft", "read-index", "lease-read")
+)
 """The methods in the short answer."""

@@ -49,7 +49,9 @@ class Deployment:
 
     def quorum_round_trip(self, node: int) -> int:
         """The round trip to the farthest member of a node's nearest quorum."""
-        nearest = sorted(self.round_trip(node, other) for other in range(len(self.places)) if other != node)
+        nearest = sorted(
+            self.round_trip(node, other) for other in range(len(self.places)) if other != node
+        )
         return nearest[len(self.places) // 2 - 1]
 
 

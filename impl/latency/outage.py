@@ -39,7 +39,9 @@ def election_timeout(deployment: Deployment, fsync: int, wanted: int | None = No
     least = max(MICROSECONDS, 2 * (deployment.longest_round_trip + fsync))
     if wanted < least:
         where = f"{wanted / MICROSECONDS:g} ms is too short for {deployment.topology.name}"
-        raise LatencyError(f"--election-timeout: {where}; choose at least {least / MICROSECONDS:g} ms, which is two round trips and two fsyncs")
+        raise LatencyError(
+            f"--election-timeout: {where}; choose at least {least / MICROSECONDS:g} ms, which is two round trips and two fsyncs"
+        )
     return wanted
 
 
@@ -57,9 +59,15 @@ def outage(deployment: Deployment, fsync: int, timeout: int, seed: int) -> int:
     """
     nodes = len(deployment.places)
     tick = timeout // Config.election_ticks
-    cluster = SimulatedCluster("raft", nodes, links=links(deployment), disk=Constant(fsync), tick=tick)
+    cluster = SimulatedCluster(
+        "raft", nodes, links=links(deployment), disk=Constant(fsync), tick=tick
+    )
     moment = timeout // 100
-    run = Simulation(cluster, Workload(reads=0, clients=10, think=Exponential(0, moment), timeout=tick, pause=moment), seed=seed)
+    run = Simulation(
+        cluster,
+        Workload(reads=0, clients=10, think=Exponential(0, moment), timeout=tick, pause=moment),
+        seed=seed,
+    )
     while len(_answers(run)) < _ANSWERS or not _leaders(run):
         _go_on(run, tick, timeout)
     crashed_at, leaders = run.now, _leaders(run)
@@ -71,13 +79,19 @@ def outage(deployment: Deployment, fsync: int, timeout: int, seed: int) -> int:
 
 def _go_on(run: Simulation, time: int, timeout: int) -> None:
     if run.now > _MOST_TIMEOUTS * timeout:
-        raise LatencyError(f"no leader lasts with {timeout / MICROSECONDS:g} ms as election timeout; choose a longer --election-timeout or a shorter --fsync")
+        raise LatencyError(
+            f"no leader lasts with {timeout / MICROSECONDS:g} ms as election timeout; choose a longer --election-timeout or a shorter --fsync"
+        )
     run.run(until=run.now + time)
 
 
 def _leaders(run: Simulation) -> dict[int, int]:
     """The nodes that are leader, with their terms. There are several while an earlier leader has not heard of the next one."""
-    return {host.id: host.node.current_term for host in run.hosts.values() if host.node is not None and host.node.role is Role.LEADER}
+    return {
+        host.id: host.node.current_term
+        for host in run.hosts.values()
+        if host.node is not None and host.node.role is Role.LEADER
+    }
 
 
 def _answers(run: Simulation) -> list[int]:
@@ -87,4 +101,6 @@ def _answers(run: Simulation) -> list[int]:
 
 def _longest_pause(run: Simulation, since: int) -> int:
     """The longest time without a successful write that ended after `since`; 0 if there is none."""
-    return max((later - earlier for earlier, later in pairwise(_answers(run)) if later > since), default=0)
+    return max(
+        (later - earlier for earlier, later in pairwise(_answers(run)) if later > since), default=0
+    )

@@ -28,12 +28,25 @@ def draw(studies: Sequence[Study], title: str, path: Path) -> None:
 
     # A fixed salt makes equal pictures equal files. Mathematical text is off, because a region's name may contain `$`.
     with matplotlib.rc_context({"svg.hashsalt": "ionian", "text.parse_math": False}):
-        figure = matplotlib.figure.Figure(figsize=(1.5 + len(studies) * (0.8 + 0.95 * max(len(s.homes) for s in studies)), 7), layout="constrained")
-        figure.suptitle(f"{title}: simulated latency in milliseconds; bars to p50, whiskers to p99", fontsize=11)
+        figure = matplotlib.figure.Figure(
+            figsize=(1.5 + len(studies) * (0.8 + 0.95 * max(len(s.homes) for s in studies)), 7),
+            layout="constrained",
+        )
+        figure.suptitle(
+            f"{title}: simulated latency in milliseconds; bars to p50, whiskers to p99", fontsize=11
+        )
         parts = figure.subfigures(2, 1, hspace=0.04, squeeze=False)
-        _row(parts[0, 0], studies, [_writes(s) for s in studies], "write", "region of the leader, or of the proposer")
+        _row(
+            parts[0, 0],
+            studies,
+            [_writes(s) for s in studies],
+            "write",
+            "region of the leader, or of the proposer",
+        )
         _row(parts[1, 0], studies, [_reads(s) for s in studies], "read", "region of the client")
-        figure.savefig(path, metadata={"Date": None} if path.suffix == ".svg" else {"Software": None})
+        figure.savefig(
+            path, metadata={"Date": None} if path.suffix == ".svg" else {"Software": None}
+        )
 
 
 Series = dict[str, list[Figure]]
@@ -52,10 +65,17 @@ def _writes(study: Study) -> Series:
 def _reads(study: Study) -> Series:
     regions = study.homes
     found = {"by a quorum": [study.find("quorum-read", client) for client in regions]}
-    return found | {f"ReadIndex, leader in {leader}": [study.find("read-index", client, leader) for client in regions] for leader in regions}
+    return found | {
+        f"ReadIndex, leader in {leader}": [
+            study.find("read-index", client, leader) for client in regions
+        ]
+        for leader in regions
+    }
 
 
-def _row(part: Any, studies: Sequence[Study], shown: Sequence[Series], what: str, where: str) -> None:
+def _row(
+    part: Any, studies: Sequence[Study], shown: Sequence[Series], what: str, where: str
+) -> None:
     """A panel for each cluster size, with a common scale and legend."""
     panels = part.subplots(1, len(studies), sharey=True, squeeze=False)[0]
     colours = _COLOURS[what]
@@ -65,11 +85,16 @@ def _row(part: Any, studies: Sequence[Study], shown: Sequence[Series], what: str
         axes.set_xticks(range(len(study.homes)), list(study.homes), fontsize=8)
     panels[0].set_ylim(bottom=0)
     part.supxlabel(where, fontsize=8)
-    handles, labels = max((axes.get_legend_handles_labels() for axes in panels), key=lambda found: len(found[1]))
+    handles, labels = max(
+        (axes.get_legend_handles_labels() for axes in panels), key=lambda found: len(found[1])
+    )
     part.legend(handles, labels, loc="outside upper center", ncols=4, fontsize=8, frameon=False)
 
 
-_COLOURS = {"write": ("#4477aa", "#66ccee", "#ee6677"), "read": ("#228833", "#ccbb44", "#aa3377", "#bbbbbb", "#004488", "#ddaa33", "#bb5566")}
+_COLOURS = {
+    "write": ("#4477aa", "#66ccee", "#ee6677"),
+    "read": ("#228833", "#ccbb44", "#aa3377", "#bbbbbb", "#004488", "#ddaa33", "#bb5566"),
+}
 
 
 def _panel(axes: Any, series: Series, colours: Sequence[str]) -> None:
@@ -77,11 +102,29 @@ def _panel(axes: Any, series: Series, colours: Sequence[str]) -> None:
     width = 0.8 / len(series)
     for number, (name, figures) in enumerate(series.items()):
         places = [group + (number - (len(series) - 1) / 2) * width for group in range(len(figures))]
-        p50, minimum = [f.p50 / MICROSECONDS for f in figures], [f.minimum / MICROSECONDS for f in figures]
+        p50, minimum = (
+            [f.p50 / MICROSECONDS for f in figures],
+            [f.minimum / MICROSECONDS for f in figures],
+        )
         beyond = [(f.p99 - f.p50) / MICROSECONDS for f in figures]
         whiskers = [[0.0] * len(beyond), beyond]
-        axes.bar(places, p50, width * 0.92, yerr=whiskers, color=colours[number % len(colours)], ecolor="0.35", capsize=2, label=name)
+        axes.bar(
+            places,
+            p50,
+            width * 0.92,
+            yerr=whiskers,
+            color=colours[number % len(colours)],
+            ecolor="0.35",
+            capsize=2,
+            label=name,
+        )
         ends = [place - width / 2 for place in places], [place + width / 2 for place in places]
-        axes.hlines(minimum, *ends, color="black", linewidth=1.2, label="minimum" if number == len(series) - 1 else None)
+        axes.hlines(
+            minimum,
+            *ends,
+            color="black",
+            linewidth=1.2,
+            label="minimum" if number == len(series) - 1 else None,
+        )
     axes.tick_params(axis="y", labelsize=8)
     axes.spines[["top", "right"]].set_visible(False)

@@ -52,8 +52,15 @@ class Figure:
 
     def to_json(self) -> dict[str, Any]:
         """Times in milliseconds."""
-        names = {"operation": "read" if self.method.reads else "write", "method": self.method.name, "leader": self.leader, "client": self.client}
-        return names | {f"{name}_ms": getattr(self, name) / MICROSECONDS for name in ("minimum", "p50", "p99")}
+        names = {
+            "operation": "read" if self.method.reads else "write",
+            "method": self.method.name,
+            "leader": self.leader,
+            "client": self.client,
+        }
+        return names | {
+            f"{name}_ms": getattr(self, name) / MICROSECONDS for name in ("minimum", "p50", "p99")
+        }
 
 
 @dataclass(frozen=True)
@@ -68,11 +75,17 @@ class Cost:
     @classmethod
     def of(cls, leader: str, by_client: dict[str, int]) -> Cost:
         """Create the cost from the latency for each client region."""
-        return cls(by_client[leader], tuple(sorted(time for client, time in by_client.items() if client != leader)))
+        return cls(
+            by_client[leader],
+            tuple(sorted(time for client, time in by_client.items() if client != leader)),
+        )
 
     def to_json(self) -> dict[str, Any]:
         """Times in milliseconds."""
-        return {"beside_leader": self.beside / MICROSECONDS, "elsewhere": [time / MICROSECONDS for time in self.elsewhere]}
+        return {
+            "beside_leader": self.beside / MICROSECONDS,
+            "elsewhere": [time / MICROSECONDS for time in self.elsewhere],
+        }
 
 
 @dataclass(frozen=True)
@@ -92,7 +105,11 @@ class Study:
     def homes(self) -> dict[str, int]:
         """The number of nodes in each region that has any."""
         regions = [self.deployment.region(node) for node in range(len(self.deployment.places))]
-        return {region: regions.count(region) for region in self.deployment.topology.regions if region in regions}
+        return {
+            region: regions.count(region)
+            for region in self.deployment.topology.regions
+            if region in regions
+        }
 
     @property
     def longest(self) -> int:
@@ -117,16 +134,28 @@ class Study:
 
     def find(self, method: str, client: str, leader: str | None = None) -> Figure:
         """The figure of a method by its name, for the given leader if the method has one."""
-        return next(f for f in self.figures if (f.method.name, f.client) == (method, client) and f.leader in (None, leader))
+        return next(
+            f
+            for f in self.figures
+            if (f.method.name, f.client) == (method, client) and f.leader in (None, leader)
+        )
 
     def cost(self, method: str, leader: str) -> Cost:
         """The measured latency of a method at p50."""
-        return Cost.of(leader, {client: self.find(method, client, leader).p50 for client in self.homes})
+        return Cost.of(
+            leader, {client: self.find(method, client, leader).p50 for client in self.homes}
+        )
 
     def lease_cost(self, leader: str) -> Cost:
         """The minimum latency of reads under a leader's lease: one round trip to the leader."""
         nodes = {self.deployment.region(node): node for node in self.deployment.homes}
-        return Cost.of(leader, {client: self.deployment.round_trip(nodes[leader], node) for client, node in nodes.items()})
+        return Cost.of(
+            leader,
+            {
+                client: self.deployment.round_trip(nodes[leader], node)
+                for client, node in nodes.items()
+            },
+        )
 
     def to_json(self) -> dict[str, Any]:
         """The short answer, for the best region of the leader. Times are in milliseconds."""
@@ -143,16 +172,23 @@ class Study:
             **({"lease_read_ms": self.cost("lease-read", leader).to_json()} if leases else {}),
             "lease_read_computed_ms": self.lease_cost(leader).to_json(),
             "election_timeout_ms": self.election_timeout / MICROSECONDS,
-            "outage_ms": {"p50": percentile(self.outages, 50) / MICROSECONDS, "worst": self.outages[-1] / MICROSECONDS},
+            "outage_ms": {
+                "p50": percentile(self.outages, 50) / MICROSECONDS,
+                "worst": self.outages[-1] / MICROSECONDS,
+            },
         }
 
 
 def check(topology: Topology, nodes: int, settings: Settings) -> None:
     """Raise LatencyError if `study` could not begin."""
-    outage.election_timeout(Deployment.of(topology, nodes), settings.fsync, settings.election_timeout)
+    outage.election_timeout(
+        Deployment.of(topology, nodes), settings.fsync, settings.election_timeout
+    )
 
 
-def run_study(topology: Topology, nodes: int, settings: Settings, methods: Sequence[Method] = METHODS) -> Study:
+def run_study(
+    topology: Topology, nodes: int, settings: Settings, methods: Sequence[Method] = METHODS
+) -> Study:
     """Measure a cluster of this many nodes with these methods.
 
     Raises:
@@ -160,25 +196,57 @@ def run_study(topology: Topology, nodes: int, settings: Settings, methods: Seque
     """
     deployment = Deployment.of(topology, nodes)
     timeout = outage.election_timeout(deployment, settings.fsync, settings.election_timeout)
-    outages = sorted(outage.outage(deployment, settings.fsync, timeout, (settings.seed << 32) + i) for i in range(settings.crashes))
-    return Study(deployment, tuple(_figures(deployment, settings, methods)), _fsyncs(deployment), timeout, tuple(outages))
+    outages = sorted(
+        outage.outage(deployment, settings.fsync, timeout, (settings.seed << 32) + i)
+        for i in range(settings.crashes)
+    )
+    return Study(
+        deployment,
+        tuple(_figures(deployment, settings, methods)),
+        _fsyncs(deployment),
+        timeout,
+        tuple(outages),
+    )
 
 
 def _fsyncs(deployment: Deployment) -> int:
     """By how many times the time of a synchronous write a client's write takes longer."""
-    steady, raft, fsync = Deployment(deployment.topology.without_jitter(), deployment.places), METHODS[0], MICROSECONDS
+    steady, raft, fsync = (
+        Deployment(deployment.topology.without_jitter(), deployment.places),
+        METHODS[0],
+        MICROSECONDS,
+    )
     (without,), (with_one,) = (measure(steady, raft, 0, 0, time, 1, seed=0) for time in (0, fsync))
     return (with_one - without) // fsync
 
 
-def _figures(deployment: Deployment, settings: Settings, methods: Sequence[Method]) -> Iterator[Figure]:
+def _figures(
+    deployment: Deployment, settings: Settings, methods: Sequence[Method]
+) -> Iterator[Figure]:
     for method in methods:
         for leader in deployment.homes if method.led else deployment.homes[:1]:
             for client in deployment.homes:
-                times = sorted(measure(deployment, method, leader, client, settings.fsync, settings.operations, settings.seed))
+                times = sorted(
+                    measure(
+                        deployment,
+                        method,
+                        leader,
+                        client,
+                        settings.fsync,
+                        settings.operations,
+                        settings.seed,
+                    )
+                )
                 minimum = method.minimum(deployment, leader, client, settings.fsync)
                 where = deployment.region(leader) if method.led else None
-                yield Figure(method, where, deployment.region(client), minimum, percentile(times, 50), percentile(times, 99))
+                yield Figure(
+                    method,
+                    where,
+                    deployment.region(client),
+                    minimum,
+                    percentile(times, 50),
+                    percentile(times, 99),
+                )
 
 
 def percentile(rising: Sequence[int], percent: int) -> int:
@@ -188,7 +256,11 @@ def percentile(rising: Sequence[int], percent: int) -> int:
 
 def to_json(topology: Topology, settings: Settings, studies: list[Study]) -> dict[str, Any]:
     """All figures, as one document."""
-    figures = [{"nodes": len(s.deployment.places), "placement": s.homes} | f.to_json() for s in studies for f in s.figures]
+    figures = [
+        {"nodes": len(s.deployment.places), "placement": s.homes} | f.to_json()
+        for s in studies
+        for f in s.figures
+    ]
     return {
         "topology": topology.name,
         "jitter": topology.has_jitter,

@@ -58,8 +58,14 @@ class Topology:
             LatencyError: There are too few nodes, or too many.
         """
         if not FEWEST_NODES <= nodes <= MOST_NODES:
-            reason = "a smaller cluster survives no crash" if nodes < FEWEST_NODES else "larger clusters are not supported"
-            raise LatencyError(f"{self.name}: --nodes {nodes}: choose {FEWEST_NODES} to {MOST_NODES}; {reason}")
+            reason = (
+                "a smaller cluster survives no crash"
+                if nodes < FEWEST_NODES
+                else "larger clusters are not supported"
+            )
+            raise LatencyError(
+                f"{self.name}: --nodes {nodes}: choose {FEWEST_NODES} to {MOST_NODES}; {reason}"
+            )
         given = self.placements.get(nodes)
         if given is None:
             return tuple(i % len(self.regions) for i in range(nodes))
@@ -85,7 +91,9 @@ def find_topology(reference: str, read: Callable[[Path], str] = _read) -> Topolo
     try:
         text = read(file)
     except FileNotFoundError:
-        raise LatencyError(f"{reference}: no such file; give one, or {', '.join(shipped())}") from None
+        raise LatencyError(
+            f"{reference}: no such file; give one, or {', '.join(shipped())}"
+        ) from None
     except UnicodeDecodeError:
         raise LatencyError(f"{reference}: not text in UTF-8") from None
     except (OSError, ValueError) as error:
@@ -131,13 +139,21 @@ def _topology(name: str, found: Mapping[str, Any]) -> Topology:
             raise LatencyError(f"{key}: missing; see docs/simulate-a-cluster.md")
     regions = _regions(found["regions"])
     round_trip = _matrix("round_trip_ms", found["round_trip_ms"], regions)
-    jitter = _matrix("jitter_ms", found["jitter_ms"], regions) if "jitter_ms" in found else _zero(len(regions))
+    jitter = (
+        _matrix("jitter_ms", found["jitter_ms"], regions)
+        if "jitter_ms" in found
+        else _zero(len(regions))
+    )
     placements = dict(_placements(found.get("placement", {}), regions))
     return Topology(name, regions, round_trip, jitter, placements)
 
 
 def _regions(value: Any) -> tuple[str, ...]:
-    if not isinstance(value, list) or not value or not all(isinstance(r, str) and r.isprintable() and r.strip() for r in value):
+    if (
+        not isinstance(value, list)
+        or not value
+        or not all(isinstance(r, str) and r.isprintable() and r.strip() for r in value)
+    ):
         raise LatencyError('regions: must be a list of names, e.g. ["a", "b"]')
     for region in value:
         if value.count(region) > 1:
@@ -147,12 +163,21 @@ def _regions(value: Any) -> tuple[str, ...]:
 
 def _matrix(key: str, value: Any, regions: Sequence[str]) -> Matrix:
     size = len(regions)
-    if not isinstance(value, list) or len(value) != size or not all(isinstance(row, list) for row in value):
+    if (
+        not isinstance(value, list)
+        or len(value) != size
+        or not all(isinstance(row, list) for row in value)
+    ):
         raise LatencyError(f"{key}: must be a list of {size} rows, one for each region")
     for region, row in zip(regions, value, strict=True):
         if len(row) != size:
-            raise LatencyError(f"{key}: not square: the row of {region} has {len(row)} numbers; it must have {size}, one for each region")
-    rows = tuple(tuple(_time(f"{key}[{i}][{j}]", cell) for j, cell in enumerate(row)) for i, row in enumerate(value))
+            raise LatencyError(
+                f"{key}: not square: the row of {region} has {len(row)} numbers; it must have {size}, one for each region"
+            )
+    rows = tuple(
+        tuple(_time(f"{key}[{i}][{j}]", cell) for j, cell in enumerate(row))
+        for i, row in enumerate(value)
+    )
     for i in range(size):
         for j in range(i):
             if abs(rows[i][j] - rows[j][i]) > max(_NOISE, min(rows[i][j], rows[j][i]) // 10):
@@ -176,10 +201,14 @@ def _placements(value: Any, regions: Sequence[str]) -> Iterator[tuple[int, tuple
     for size, places in value.items():
         key = f"placement.{size}"
         if not size.isascii() or not size.isdigit() or not FEWEST_NODES <= int(size) <= MOST_NODES:
-            raise LatencyError(f"{key}: `{size}` is not a number of nodes from {FEWEST_NODES} to {MOST_NODES}")
+            raise LatencyError(
+                f"{key}: `{size}` is not a number of nodes from {FEWEST_NODES} to {MOST_NODES}"
+            )
         if not isinstance(places, list) or len(places) != int(size):
             raise LatencyError(f"{key}: must be a list of {int(size)} regions, one for each node")
         for place in places:
             if place not in regions:
-                raise LatencyError(f"{key}: `{place}` is an unknown region; the regions are {', '.join(regions)}")
+                raise LatencyError(
+                    f"{key}: `{place}` is an unknown region; the regions are {', '.join(regions)}"
+                )
         yield int(size), tuple(places)

@@ -49,7 +49,19 @@ Malformed messages raise MessageError and change nothing. Messages of unknown se
 from impl.multi_paxos.config import Config
 from impl.multi_paxos.errors import NotLeader, Overloaded, ProposalRefused
 from impl.multi_paxos.log import NOOP, Commands, Log, Run, Vote
-from impl.multi_paxos.messages import Accept, Accepted, Behind, Commit, Message, Nack, Prepare, Promise, Propose, VotedUpTo, WhatWasVoted
+from impl.multi_paxos.messages import (
+    Accept,
+    Accepted,
+    Behind,
+    Commit,
+    Message,
+    Nack,
+    Prepare,
+    Promise,
+    Propose,
+    VotedUpTo,
+    WhatWasVoted,
+)
 from impl.multi_paxos.node import Node
 from impl.multi_paxos.ready import MemoryStorage, ReadState, Ready, Role
 from impl.paxos.ballot import Ballot

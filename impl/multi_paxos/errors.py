@@ -14,7 +14,11 @@ class NotLeader(ProposalRefused):
 
     def __init__(self, leader: int | None) -> None:
         self.leader = leader
-        super().__init__("no leader is known; try again after an election" if leader is None else f"node {leader} leads; ask it")
+        super().__init__(
+            "no leader is known; try again after an election"
+            if leader is None
+            else f"node {leader} leads; ask it"
+        )
 
 
 class Overloaded(ProposalRefused):
@@ -22,4 +26,6 @@ class Overloaded(ProposalRefused):
 
     def __init__(self, open_slots: int, limit: int) -> None:
         self.open_slots, self.limit = open_slots, limit
-        super().__init__(f"{open_slots} slots are open, at most {limit} may be; try again when some of them are chosen")
+        super().__init__(
+            f"{open_slots} slots are open, at most {limit} may be; try again when some of them are chosen"
+        )

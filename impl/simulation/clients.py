@@ -154,7 +154,9 @@ class Clients:
             self._run.work(host)
         except (raft.ProposalRefused, multi_paxos.ProposalRefused) as refusal:
             hint = (attempt, getattr(refusal, "leader", None))
-            self._run.schedule(self.workload.link.draw(self._random), self._hear_refusal, request.client, hint)
+            self._run.schedule(
+                self.workload.link.draw(self._random), self._hear_refusal, request.client, hint
+            )
 
     def collect(self, host: Host) -> None:
         """Reply to the clients whose commands the host has applied, or whose reads it may answer."""
@@ -162,12 +164,16 @@ class Clients:
         for _, reply in host.completed:
             if commands.get(reply.client) == reply.sequence:
                 del commands[reply.client]
-                self._run.schedule(self.workload.link.draw(self._random), self._hear, reply.client, reply)
+                self._run.schedule(
+                    self.workload.link.draw(self._random), self._hear, reply.client, reply
+                )
         for context in host.answered:
             request = reads.pop(context, None)
             if request is not None:
                 reply = Reply(request.client, request.sequence, host.machine.query(request))
-                self._run.schedule(self.workload.link.draw(self._random), self._hear, request.client, reply)
+                self._run.schedule(
+                    self.workload.link.draw(self._random), self._hear, request.client, reply
+                )
         host.completed, host.answered = [], []
 
     def disconnect(self, host: int) -> None:

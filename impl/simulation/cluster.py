@@ -78,24 +78,33 @@ class SimulatedCluster:
             ValueError: The protocol is unknown, or does not support a tracer.
         """
         if self.protocol not in PROTOCOLS:
-            raise ValueError(f"unknown protocol {self.protocol!r}; the protocols are {', '.join(PROTOCOLS)}")
+            raise ValueError(
+                f"unknown protocol {self.protocol!r}; the protocols are {', '.join(PROTOCOLS)}"
+            )
         if tracer is not None and self.protocol != "raft":
             raise ValueError(f"{self.protocol} has no trace events; leave tracer out, or use raft")
         if self.spares and self.protocol != "raft":
             raise ValueError(f"{self.protocol} has fixed members; leave spares out, or use raft")
-        hosts = {n: self._host(n, Random(f"node {n} of {seed}").randrange, machine, tracer) for n in self.ids}
+        hosts = {
+            n: self._host(n, Random(f"node {n} of {seed}").randrange, machine, tracer)
+            for n in self.ids
+        }
         for host in hosts.values():
             host.observer = observer
             host.on_failure = on_failure
         return hosts
 
-    def _host(self, n: int, random: Callable[[int], int], machine: Machine, tracer: Tracer | None) -> Host:
+    def _host(
+        self, n: int, random: Callable[[int], int], machine: Machine, tracer: Tracer | None
+    ) -> Host:
         if self.protocol == "raft":
             settings = {"dynamic_members": self.spares > 0, **self.settings}
             return RaftHost(raft.Config(n, self.voters, **settings), random, machine, tracer)
         if self.protocol == "multi-paxos":
             return MultiPaxosHost(multi_paxos.Config(n, self.ids, **self.settings), random, machine)
-        return PaxosHost(paxos.Config(n, self.ids, self.ids, self.ids, **self.settings), random, machine)
+        return PaxosHost(
+            paxos.Config(n, self.ids, self.ids, self.ids, **self.settings), random, machine
+        )
 
 
 Cluster = SimulatedCluster

@@ -32,7 +32,12 @@ class Operation:
 
     def to_json(self) -> dict[str, Any]:
         """The fields of the format. Its times are the numbers of events."""
-        line: dict[str, Any] = {"client": self.client, "operation": self.operation, "key": self.key, "arguments": list(self.arguments)}
+        line: dict[str, Any] = {
+            "client": self.client,
+            "operation": self.operation,
+            "key": self.key,
+            "arguments": list(self.arguments),
+        }
         line["invoked"] = self.invoked_event
         if self.outcome == "ok":
             line |= {"returned": self.returned_event, "result": self.result}
@@ -41,7 +46,9 @@ class Operation:
 
 def to_text(operations: Sequence[Operation], faults: Sequence[tuple[Fault, str]] = ()) -> str:
     """A history as the text of a file: one line of JSON for each operation, then one for each fault, with its description."""
-    moments = [(o.invoked, o.invoked_event) for o in operations] + [(o.returned or 0, o.returned_event or 0) for o in operations]
+    moments = [(o.invoked, o.invoked_event) for o in operations] + [
+        (o.returned or 0, o.returned_event or 0) for o in operations
+    ]
     moments.sort()
 
     def position(time: int) -> float:
@@ -50,5 +57,12 @@ def to_text(operations: Sequence[Operation], faults: Sequence[tuple[Fault, str]]
         return moments[earlier - 1][1] + 0.5 if earlier else 0
 
     lines = [operation.to_json() for operation in operations]
-    lines += [{"fault": text, "at": position(f.at), "until": position(f.until if isinstance(f, LastingFault) else f.at)} for f, text in faults]
+    lines += [
+        {
+            "fault": text,
+            "at": position(f.at),
+            "until": position(f.until if isinstance(f, LastingFault) else f.at),
+        }
+        for f, text in faults
+    ]
     return "".join(json.dumps(line) + "\n" for line in lines)

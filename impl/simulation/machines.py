@@ -59,8 +59,17 @@ def _cas(value: Value, expected: Value, new: Value) -> tuple[Value, Value]:
     return (new, True) if value == expected else (value, False)
 
 
-REGISTER: Final = Model(None, {"read": lambda value: (value, value), "write": lambda _, new: (new, None), "cas": _cas})
-KEY_VALUE: Final = Model("", {"get": lambda text: (text, text), "put": lambda _, new: (new, None), "append": lambda text, more: (f"{text}{more}", None)})
+REGISTER: Final = Model(
+    None, {"read": lambda value: (value, value), "write": lambda _, new: (new, None), "cas": _cas}
+)
+KEY_VALUE: Final = Model(
+    "",
+    {
+        "get": lambda text: (text, text),
+        "put": lambda _, new: (new, None),
+        "append": lambda text, more: (f"{text}{more}", None),
+    },
+)
 
 
 class Sessions:

@@ -12,7 +12,19 @@ from random import Random
 from typing import Any, Final
 
 from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.faults import ChangeMembers, Compact, Crash, Drift, Fault, OneWay, Partition, SlowDisk, StrandLeader, Transfer, Unreliable
+from impl.simulation.faults import (
+    ChangeMembers,
+    Compact,
+    Crash,
+    Drift,
+    Fault,
+    OneWay,
+    Partition,
+    SlowDisk,
+    StrandLeader,
+    Transfer,
+    Unreliable,
+)
 from impl.simulation.latency import MILLISECOND, SECOND, Exponential
 from impl.simulation.network import Link
 
@@ -37,15 +49,25 @@ def _some(random: Random, hosts: tuple[int, ...]) -> tuple[int, ...]:
 
 KINDS: Final[dict[str, _Draw]] = {
     "crash": lambda r, hosts, at, until: Crash(at, until, (r.choice(hosts),)),
-    "torn-write": lambda r, hosts, at, until: Crash(at, until, (r.choice(hosts),), surviving=r.randrange(4)),
+    "torn-write": lambda r, hosts, at, until: Crash(
+        at, until, (r.choice(hosts),), surviving=r.randrange(4)
+    ),
     "outage": lambda _, hosts, at, until: Crash(at, until, hosts),
     "partition": lambda r, hosts, at, until: Partition(at, until, _some(r, hosts)),
     "one-way": lambda r, hosts, at, until: OneWay(at, until, _some(r, hosts)),
     "unreliable": lambda r, _, at, until: Unreliable(
-        at, until, loss=round(r.uniform(0, 0.3), 2), duplication=round(r.uniform(0, 0.3), 2), reordering=round(r.uniform(0, 0.5), 2)
+        at,
+        until,
+        loss=round(r.uniform(0, 0.3), 2),
+        duplication=round(r.uniform(0, 0.3), 2),
+        reordering=round(r.uniform(0, 0.5), 2),
     ),
-    "slow-disk": lambda r, hosts, at, until: SlowDisk(at, until, r.choice(hosts), factor=round(r.uniform(5, 100), 1)),
-    "drift": lambda r, hosts, at, until: Drift(at, until, r.choice(hosts), factor=round(2 ** r.uniform(-3, 3), 2)),
+    "slow-disk": lambda r, hosts, at, until: SlowDisk(
+        at, until, r.choice(hosts), factor=round(r.uniform(5, 100), 1)
+    ),
+    "drift": lambda r, hosts, at, until: Drift(
+        at, until, r.choice(hosts), factor=round(2 ** r.uniform(-3, 3), 2)
+    ),
     "transfer": lambda r, hosts, at, _: Transfer(at, r.choice(hosts)),
     "compact": lambda r, hosts, at, _: Compact(at, r.choice(hosts)),
 }
@@ -78,10 +100,19 @@ def draw_cluster(seed: int, protocol: str, nodes: int) -> SimulatedCluster:
     settings = {name: random.choice(values) for name, values in _SETTINGS.get(protocol, {}).items()}
     link = Link(Exponential(random.choice((50, 500)), random.choice((50, 500, 3_000))))
     disk = Exponential(random.choice((20, 200)), random.choice((20, 200, 5_000)))
-    return SimulatedCluster(protocol, nodes, settings, link, disk=disk, clocks={n: round(random.uniform(0.95, 1.05), 3) for n in range(1, nodes + 1)})
+    return SimulatedCluster(
+        protocol,
+        nodes,
+        settings,
+        link,
+        disk=disk,
+        clocks={n: round(random.uniform(0.95, 1.05), 3) for n in range(1, nodes + 1)},
+    )
 
 
-def draw_faults(seed: int, hosts: tuple[int, ...], duration: int, kinds: Iterable[str] = tuple(KINDS)) -> tuple[Fault, ...]:
+def draw_faults(
+    seed: int, hosts: tuple[int, ...], duration: int, kinds: Iterable[str] = tuple(KINDS)
+) -> tuple[Fault, ...]:
     """A random schedule of faults for a run.
 
     Args:

@@ -33,7 +33,11 @@ class Link:
         if self.cut or (self.loss and random.random() < self.loss):
             return []
         first = self._time(random)
-        return [first, self._time(random)] if self.duplication and random.random() < self.duplication else [first]
+        return (
+            [first, self._time(random)]
+            if self.duplication and random.random() < self.duplication
+            else [first]
+        )
 
     def _time(self, random: Random) -> int:
         if self.reordering and random.random() < self.reordering:
@@ -47,7 +51,12 @@ class Link:
 
     def worse(self, loss: float, duplication: float, reordering: float) -> Link:
         """The link with additional loss, duplication and reordering."""
-        return replace(self, loss=_either(self.loss, loss), duplication=_either(self.duplication, duplication), reordering=_either(self.reordering, reordering))
+        return replace(
+            self,
+            loss=_either(self.loss, loss),
+            duplication=_either(self.duplication, duplication),
+            reordering=_either(self.reordering, reordering),
+        )
 
 
 def _either(a: float, b: float) -> float:

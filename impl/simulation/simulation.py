@@ -8,7 +8,20 @@ from random import Random
 from typing import Any
 
 from impl import paxos, raft
-from impl.host.events import BeginWrite, Compact, Crash, Deliver, Event, FailureObserver, FinishWrite, Observer, ReportSnapshot, Restart, Tick, Transfer
+from impl.host.events import (
+    BeginWrite,
+    Compact,
+    Crash,
+    Deliver,
+    Event,
+    FailureObserver,
+    FinishWrite,
+    Observer,
+    ReportSnapshot,
+    Restart,
+    Tick,
+    Transfer,
+)
 from impl.host.host import Host
 from impl.host.raft_host import RaftHost
 from impl.raft import Role, Tracer
@@ -65,7 +78,9 @@ class Simulation:
         self.refused: list[str] = []
         """Messages that hosts rejected because no correct node sends them: time, host and reason. Empty in a correct cluster."""
         model = OBJECTS[workload.object]
-        self.hosts: dict[int, Host] = cluster.hosts(seed, lambda: Sessions(model), tracer, observer, on_failure)
+        self.hosts: dict[int, Host] = cluster.hosts(
+            seed, lambda: Sessions(model), tracer, observer, on_failure
+        )
         self._observer = observer
         # For hosts without an observer, who might keep them: new events cost a tenth of the time.
         self._begins = {n: BeginWrite(n) for n in cluster.ids}
@@ -81,7 +96,9 @@ class Simulation:
         """Hosts that will crash during their next write, with the number of parts that survive."""
         self._lasting: list[LastingFault] = []
         self._clocks = self._make_clocks()
-        self.enter: Callable[[Host, Event], list[Any]] = self._timed if self._clocks else Host.handle
+        self.enter: Callable[[Host, Event], list[Any]] = (
+            self._timed if self._clocks else Host.handle
+        )
         """Passes an event to a host, with the time if there are leases."""
         self.operator = Operator(self, cluster.voters, 2 * cluster.tick)
         self._take_conditions()
@@ -119,7 +136,9 @@ class Simulation:
                 self.events += 1
                 handler(target, detail)
         except Exception as error:
-            error.add_note(f"at {self.now} µs (event {self.events}, seed {self.seed}), while n{target} handled {detail}")
+            error.add_note(
+                f"at {self.now} µs (event {self.events}, seed {self.seed}), while n{target} handled {detail}"
+            )
             raise
         self.now = until
 
@@ -134,11 +153,17 @@ class Simulation:
         It has served them if each client got a reply to an operation that began after this call, and if both reads and updates were among these.
         """
         workload, first, end = self.clients.workload, len(self.history), self.now + time
-        kinds = {kind for kind, share in ((True, workload.reads), (False, 1 - workload.reads)) if share}
+        kinds = {
+            kind for kind, share in ((True, workload.reads), (False, 1 - workload.reads)) if share
+        }
         while self.now < end:
             self.run(min(end, self.now + _GLANCE))
-            answered = [operation for operation in self.history[first:] if operation.outcome == "ok"]
-            if len({operation.client for operation in answered}) == workload.clients and kinds <= {operation.operation in READS for operation in answered}:
+            answered = [
+                operation for operation in self.history[first:] if operation.outcome == "ok"
+            ]
+            if len({operation.client for operation in answered}) == workload.clients and kinds <= {
+                operation.operation in READS for operation in answered
+            }:
                 return True
         return False
 
@@ -222,7 +247,9 @@ class Simulation:
             self.clients.collect(host)
         enter = self.enter
         while host.has_work():
-            sent = enter(host, self._begins[host.id] if host.observer is None else BeginWrite(host.id, []))
+            sent = enter(
+                host, self._begins[host.id] if host.observer is None else BeginWrite(host.id, [])
+            )
             if sent:
                 self._send(sent)
             if not host.must_sync():
@@ -232,12 +259,17 @@ class Simulation:
             else:
                 usual = self.cluster.disk.draw(self._disks)
                 # The rest of the write is as fast as usual when the faults have ended.
-                time = min(int(self._disk_factors[host.id] * usual), max(0, self._slow_until[host.id] - self.now) + usual)
+                time = min(
+                    int(self._disk_factors[host.id] * usual),
+                    max(0, self._slow_until[host.id] - self.now) + usual,
+                )
                 self.schedule(time, self._written, host.id, self._lives[host.id])
                 return
 
     def _finish(self, host: Host) -> None:
-        sent = self.enter(host, self._finishes[host.id] if host.observer is None else FinishWrite(host.id, []))
+        sent = self.enter(
+            host, self._finishes[host.id] if host.observer is None else FinishWrite(host.id, [])
+        )
         if sent:
             self._send(sent)
         if host.completed or host.answered:
@@ -249,7 +281,9 @@ class Simulation:
             if plain:  # the usual case, and a good part of a run's time
                 self._scheduled += 1
                 arrival = self.now + link.latency.draw(self._network)
-                heappush(self._heap, (arrival, self._scheduled, self._deliver, message.receiver, message))
+                heappush(
+                    self._heap, (arrival, self._scheduled, self._deliver, message.receiver, message)
+                )
                 continue
             delays = link.arrivals(self._network)
             for delay in delays:
@@ -260,7 +294,9 @@ class Simulation:
     def _lost(self, message: Any) -> None:
         """A message is lost. Nobody notices, except that the sender of a snapshot learns it after a while."""
         if type(message) is InstallSnapshot:
-            self.schedule(10 * self.cluster.tick, self._report, message.sender, (message.receiver, False))
+            self.schedule(
+                10 * self.cluster.tick, self._report, message.sender, (message.receiver, False)
+            )
 
     def _report(self, target: int, transfer: tuple[int, bool]) -> None:
         host = self.hosts[target]
@@ -297,7 +333,9 @@ class Simulation:
             self.handle(Compact(host, found.applied_index))
 
     def _strand_leader(self, until: int) -> None:
-        leaders = tuple(n for n, host in self.hosts.items() if getattr(host.node, "leader", None) == n)
+        leaders = tuple(
+            n for n, host in self.hosts.items() if getattr(host.node, "leader", None) == n
+        )
         self.inject(faults.Partition(self.now, until, leaders))
         for n in self.hosts:
             self.inject(faults.Drift(self.now, until, n, 8.0 if n in leaders else 0.5))

@@ -47,7 +47,9 @@ class Requests:
         self._workload, self._random = workload, random
         self._written = 0
         initial = OBJECTS[workload.object].initial
-        self._recent: defaultdict[str, deque[Value]] = defaultdict(lambda: deque([initial], maxlen=3))
+        self._recent: defaultdict[str, deque[Value]] = defaultdict(
+            lambda: deque([initial], maxlen=3)
+        )
         """The last values that clients tried to write to each key. A compare-and-set expects one of them, so that it often succeeds."""
 
     def draw(self) -> tuple[str, str, tuple[Value, ...]]:
@@ -61,10 +63,16 @@ class Requests:
             return ("get" if name == "kv" else "read"), key, ()
         value = self._value()
         if name == "kv":
-            return ("put", key, (str(value),)) if random.random() < 0.3 else ("append", key, (f" {value}",))
+            return (
+                ("put", key, (str(value),))
+                if random.random() < 0.3
+                else ("append", key, (f" {value}",))
+            )
         expected = random.choice(self._recent[key])
         self._recent[key].append(value)
-        return ("write", key, (value,)) if random.random() < 0.6 else ("cas", key, (expected, value))
+        return (
+            ("write", key, (value,)) if random.random() < 0.6 else ("cas", key, (expected, value))
+        )
 
     def _value(self) -> int:
         self._written += 1

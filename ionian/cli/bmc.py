@@ -6,7 +6,14 @@ from dataclasses import replace
 
 import click
 
-from ionian.cli.common import Output, SpecCommand, output_options, property_option, start_of, start_options
+from ionian.cli.common import (
+    Output,
+    SpecCommand,
+    output_options,
+    property_option,
+    start_of,
+    start_options,
+)
 from ionian.report.bounded import print_bmc
 from ionian.report.check import console
 from model_check.behaviour.progress import live_line
@@ -16,11 +23,25 @@ from spec.language import Protocol
 
 
 @click.command(cls=SpecCommand)
-@click.option("--depth", type=click.IntRange(min=0), required=True, help="Number of steps to search.")
-@click.option("--constraint", "constraints", multiple=True, metavar="NAME", help="Continue only from states that satisfy this constraint.")
+@click.option(
+    "--depth", type=click.IntRange(min=0), required=True, help="Number of steps to search."
+)
+@click.option(
+    "--constraint",
+    "constraints",
+    multiple=True,
+    metavar="NAME",
+    help="Continue only from states that satisfy this constraint.",
+)
 @property_option
 @start_options
-@click.option("--timeout", type=click.FloatRange(min=0, min_open=True), default=None, metavar="SECONDS", help="Stop after this time.")
+@click.option(
+    "--timeout",
+    type=click.FloatRange(min=0, min_open=True),
+    default=None,
+    metavar="SECONDS",
+    help="Stop after this time.",
+)
 @output_options
 def bmc(
     *,
@@ -46,7 +67,15 @@ def bmc(
         def progress(depth: int, _: float) -> None:
             show(f"no violation within {depth} steps")
 
-        result = run_bmc(protocol, depth, constraints=constraints, properties=properties or None, start=start, timeout=timeout, progress=progress)
+        result = run_bmc(
+            protocol,
+            depth,
+            constraints=constraints,
+            properties=properties or None,
+            start=start,
+            timeout=timeout,
+            progress=progress,
+        )
     if from_file is not None:
         result.bounds = replace(result.bounds, start=words_of_start(start, from_file))
     return output.finish(protocol, result, print_bmc)

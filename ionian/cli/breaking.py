@@ -8,7 +8,14 @@ from pathlib import Path
 import click
 from rich.text import Text
 
-from ionian.cli.common import after_counterexample, engine_option, full_option, rebuild, stats_option, workers_option
+from ionian.cli.common import (
+    after_counterexample,
+    engine_option,
+    full_option,
+    rebuild,
+    stats_option,
+    workers_option,
+)
 from ionian.cli.files import html_option, output_option, write_counterexample, write_json
 from ionian.report.check import (
     console,
@@ -38,8 +45,18 @@ from spec.language.values import rule_id
 
 @click.command("break")
 @click.argument("spec")
-@click.option("--rule", "rules", multiple=True, metavar="RULE", help="Remove only this rule, and show the run that it prevents.")
-@click.option("--cover/--no-cover", default=None, help="Search with covering: it needs no constraints, but a run may be longer.")
+@click.option(
+    "--rule",
+    "rules",
+    multiple=True,
+    metavar="RULE",
+    help="Remove only this rule, and show the run that it prevents.",
+)
+@click.option(
+    "--cover/--no-cover",
+    default=None,
+    help="Search with covering: it needs no constraints, but a run may be longer.",
+)
 @full_option
 @stats_option
 @engine_option
@@ -47,7 +64,16 @@ from spec.language.values import rule_id
 @html_option
 @output_option("--json", "json_file", help_text="Write all results, counterexamples included.")
 def break_rules(
-    *, spec: str, rules: tuple[str, ...], cover: bool | None, full: bool, stats: bool, engine: str, workers: int, html_file: Path | None, json_file: Path | None
+    *,
+    spec: str,
+    rules: tuple[str, ...],
+    cover: bool | None,
+    full: bool,
+    stats: bool,
+    engine: str,
+    workers: int,
+    html_file: Path | None,
+    json_file: Path | None,
 ) -> int:
     """Remove each rule in turn, and show what goes wrong.
 
@@ -62,7 +88,9 @@ def break_rules(
     wanted, known = {rule_id(r) for r in rules}, [rule_id(e.rule) for e in experiments]
     for rule in rules:
         if rule_id(rule) not in known:
-            raise SpecError(f"{protocol.ir.name} has no rule `{rule}` to remove; its rules are {', '.join(known)}{did_you_mean(rule, known)}")
+            raise SpecError(
+                f"{protocol.ir.name} has no rule `{rule}` to remove; its rules are {', '.join(known)}{did_you_mean(rule, known)}"
+            )
     chosen = [e for e in experiments if not wanted or rule_id(e.rule) in wanted]
     if cover is not None:
         chosen = [with_covering(protocol, experiment, cover) for experiment in chosen]
@@ -86,7 +114,12 @@ def break_rules(
     violated = removals.violated
     if removals.found:
         result = removals.found[0].result if violated is None else violated
-        write_counterexample(None, html_file, rebuild(result.origin if result.trace is None else result.trace.origin), result.trace)
+        write_counterexample(
+            None,
+            html_file,
+            rebuild(result.origin if result.trace is None else result.trace.origin),
+            result.trace,
+        )
     write_json(json_file, {"spec": spec, **removals.to_json()})
     if violated is not None:
         _print_violated(violated, full)
@@ -109,7 +142,9 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: b
     """Print the violation that the removal of a rule leads to, and the command that shows the run."""
     out, result = console(), removal.result
     if result.verdict == "violated":
-        what = Text(f"breaks {result.property} in {counted(removal.length, 'step')}", style="not bold")
+        what = Text(
+            f"breaks {result.property} in {counted(removal.length, 'step')}", style="not bold"
+        )
     else:
         what = Text(
             "breaks nothing"
@@ -120,12 +155,30 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: b
     out.print(Text(f"{removal.rule}: ", style="bold") + what)
     same_cover = {None: "", True: " --cover", False: " --no-cover"}[cover]
     same_engine = "" if engine == "native" else f" --engine {engine}"
-    put(out, f"ionian break {spec} --rule {rule_id(removal.experiment.rule)}{same_engine}{same_cover}", 2, style="dim")
+    put(
+        out,
+        f"ionian break {spec} --rule {rule_id(removal.experiment.rule)}{same_engine}{same_cover}",
+        2,
+        style="dim",
+    )
     if stats:
         scope = ", ".join(f"{n}={s}" for n, s in removal.experiment.scope.sizes.items())
-        bounds = f"; only through states that satisfy {', '.join(removal.experiment.constraints)}" if removal.experiment.constraints else ""
-        bounds += f"; only the actions {', '.join(removal.experiment.actions)}" if removal.experiment.actions else ""
-        put(out, f"{scope}, {counted(result.distinct_states, 'state')}, {duration(removal.seconds)}{bounds}", 2, style="dim")
+        bounds = (
+            f"; only through states that satisfy {', '.join(removal.experiment.constraints)}"
+            if removal.experiment.constraints
+            else ""
+        )
+        bounds += (
+            f"; only the actions {', '.join(removal.experiment.actions)}"
+            if removal.experiment.actions
+            else ""
+        )
+        put(
+            out,
+            f"{scope}, {counted(result.distinct_states, 'state')}, {duration(removal.seconds)}{bounds}",
+            2,
+            style="dim",
+        )
 
 
 def _sum_up(removals: Removals) -> None:
@@ -133,7 +186,11 @@ def _sum_up(removals: Removals) -> None:
     out, found, chosen = console(), removals.found, removals.chosen
     necessary = sum(b.result.verdict == "violated" for b in found)
     out.print()
-    for name, meaning in dict.fromkeys((b.result.property, b.result.explanation.doc.partition("\n")[0]) for b in found if b.result.explanation):
+    for name, meaning in dict.fromkeys(
+        (b.result.property, b.result.explanation.doc.partition("\n")[0])
+        for b in found
+        if b.result.explanation
+    ):
         if meaning:
             put(out, f"{name}: {meaning}", 0, style="dim")
     if removals:

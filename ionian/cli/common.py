@@ -52,7 +52,9 @@ _QUORUMS_HELP = "majorities (the default), weighted:2,1,1 (a weight for each mem
 class UsualCommand(click.Group):
     """A group such as `trace`. If the user leaves the command's name out, the error shows the whole command line with the first command."""
 
-    def resolve_command(self, ctx: click.Context, args: list[str]) -> tuple[str | None, click.Command | None, list[str]]:
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
         """The command that the arguments begin with."""
         if args[0] not in self.commands:
             usual = next(iter(self.commands))
@@ -70,8 +72,18 @@ class SpecCommand(click.Command):
         super().__init__(name, **settings)
         self.params[:0] = [
             click.Argument(["spec"]),
-            click.Option(["--without"], multiple=True, metavar="RULE", help="Remove a named rule of the protocol (may be repeated)."),
-            click.Option(["--quorums", "quorum_texts"], multiple=True, metavar="[SORT=]SYSTEM", help=_QUORUMS_HELP),
+            click.Option(
+                ["--without"],
+                multiple=True,
+                metavar="RULE",
+                help="Remove a named rule of the protocol (may be repeated).",
+            ),
+            click.Option(
+                ["--quorums", "quorum_texts"],
+                multiple=True,
+                metavar="[SORT=]SYSTEM",
+                help=_QUORUMS_HELP,
+            ),
         ]
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
@@ -85,10 +97,17 @@ class SpecCommand(click.Command):
             return super().parse_args(ctx, args)
         except click.NoSuchOption as error:
             # The plural of a sort is its second name: `--node`, `--nodes`, `--servers`.
-            listed = [p for p in self.get_params(ctx) if isinstance(p, click.Option) and not p.hidden]
-            own = [p.opts[:2][-1] if str(p.name).startswith("scope_") else max(p.opts, key=len) for p in listed]
+            listed = [
+                p for p in self.get_params(ctx) if isinstance(p, click.Option) and not p.hidden
+            ]
+            own = [
+                p.opts[:2][-1] if str(p.name).startswith("scope_") else max(p.opts, key=len)
+                for p in listed
+            ]
             # Compare without the dashes: they make short names look alike.
-            nearest = did_you_mean(error.option_name.lstrip("-"), [name.lstrip("-") for name in own]).replace("`", "`--", 1)
+            nearest = did_you_mean(
+                error.option_name.lstrip("-"), [name.lstrip("-") for name in own]
+            ).replace("`", "`--", 1)
             instead = nearest or f"; `{self.name}` has {', '.join(sorted(own))}"
             raise click.UsageError(f"unknown option {error.option_name}{instead}", ctx) from None
 
@@ -106,7 +125,12 @@ class SpecCommand(click.Command):
 
     def _reference(self, ctx: click.Context, args: Sequence[str]) -> str | None:
         """SPEC: the first argument that is neither an option nor an option's value."""
-        flags = {o for p in super().get_params(ctx) if isinstance(p, click.Option) and (p.is_flag or p.is_eager) for o in (*p.opts, *p.secondary_opts)}
+        flags = {
+            o
+            for p in super().get_params(ctx)
+            if isinstance(p, click.Option) and (p.is_flag or p.is_eager)
+            for o in (*p.opts, *p.secondary_opts)
+        }
         rest = list(args)
         while rest:
             token = rest.pop(0)
@@ -123,7 +147,9 @@ class SpecCommand(click.Command):
                 ctx.params[name] = former
         names = {str(p.name) for p in ctx.meta["scope_options"]}
         sizes = {n.removeprefix("scope_"): ctx.params.pop(n) for n in names}
-        ctx.params["protocol"] = build(ctx.params.pop("spec"), sizes, ctx.params.pop("without"), ctx.params.pop("quorum_texts"))
+        ctx.params["protocol"] = build(
+            ctx.params.pop("spec"), sizes, ctx.params.pop("without"), ctx.params.pop("quorum_texts")
+        )
         _refuse_idle_rules(ctx.params["protocol"])
         with blaming_set_order(ctx.params["protocol"]):
             return super().invoke(ctx)
@@ -135,7 +161,9 @@ def _refuse_idle_rules(protocol: Protocol) -> None:
         if needed := switches_for(type(protocol).ir, rule, protocol.scope):
             options = " ".join(f"{switch_option(name)} {value}" for name, value in needed.items())
             command = f"ionian break {Origin.of(protocol).spec} --rule {rule}"
-            raise ScopeError(f"--without {rule}: this part of the spec is switched off; add {options}, or run: {command}")
+            raise ScopeError(
+                f"--without {rule}: this part of the spec is switched off; add {options}, or run: {command}"
+            )
 
 
 def scope_options(protocol: type[Protocol]) -> list[click.Option]:
@@ -143,19 +171,36 @@ def scope_options(protocol: type[Protocol]) -> list[click.Option]:
     default, sorts = (protocol.default_scope or Scope()).sizes, protocol.sort_names()
     found = []
     meanings = {name: f"Number of {sort} elements" for name, sort in sorts.items()}
-    meanings |= {name: doc.removesuffix(".") or "A constant of the spec" for name, doc in protocol.ir.constants}
-    meanings |= {name: f"{doc.removesuffix('.') or 'A switch of the spec'}: 1 for on, 0 for off" for name, doc in protocol.ir.switches}
+    meanings |= {
+        name: doc.removesuffix(".") or "A constant of the spec"
+        for name, doc in protocol.ir.constants
+    }
+    meanings |= {
+        name: f"{doc.removesuffix('.') or 'A switch of the spec'}: 1 for on, 0 for off"
+        for name, doc in protocol.ir.switches
+    }
     for name, meaning in meanings.items():
         size = default.get(name)
         shown = f" (default {size})" if size is not None else ""
         singular, plural = f"--{name.replace('_', '-')}", scope_option(name)
-        names = dict.fromkeys((singular, (f"{plural}s" if len(name) == 1 else f"{plural}es") if plural == singular and name in sorts else plural))
+        names = dict.fromkeys(
+            (
+                singular,
+                (f"{plural}s" if len(name) == 1 else f"{plural}es")
+                if plural == singular and name in sorts
+                else plural,
+            )
+        )
         if name in dict(protocol.ir.switches):
             # Messages show the second name. The plural of a switch is only accepted.
             names = dict.fromkeys((plural, singular))
         if name == "node" and "server" not in sorts:
             names["--servers"] = None
-        found.append(click.Option([*names, f"scope_{name}"], type=int, metavar="N", help=f"{meaning}{shown}."))
+        found.append(
+            click.Option(
+                [*names, f"scope_{name}"], type=int, metavar="N", help=f"{meaning}{shown}."
+            )
+        )
     return found
 
 
@@ -165,30 +210,86 @@ def byte_size(ctx: click.Context, param: click.Parameter, value: str | None) -> 
         return None
     match = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT]?)(i?)B?", value, re.IGNORECASE)
     if not match or float(match[1]) == 0:
-        raise click.BadParameter(f"`{value}` is not an amount of memory; write e.g. 500MB or 4GB", ctx, param)
-    return int(float(match[1]) * (1024 if match[3] else 1000) ** " KMGT".index(match[2].upper() or " "))
+        raise click.BadParameter(
+            f"`{value}` is not an amount of memory; write e.g. 500MB or 4GB", ctx, param
+        )
+    return int(
+        float(match[1]) * (1024 if match[3] else 1000) ** " KMGT".index(match[2].upper() or " ")
+    )
 
 
 _CORES = min(os.cpu_count() or 1, _MOST_WORKERS)
 workers_option = click.option(
-    "--workers", type=click.IntRange(1, _MOST_WORKERS), default=_CORES, help="Threads of the native engine (default: one for each core)."
+    "--workers",
+    type=click.IntRange(1, _MOST_WORKERS),
+    default=_CORES,
+    help="Threads of the native engine (default: one for each core).",
 )
-engine_option = click.option("--engine", type=click.Choice(ENGINES), default="native", show_default=True, help="Compiled, or CPython itself (slow, exact).")
-property_option = click.option("--property", "properties", multiple=True, metavar="NAME", help="Check only this property (may be repeated).")
-stats_option = click.option("--stats", is_flag=True, help="Also show the counts and methods behind the verdict.")
-full_option = click.option("--full", is_flag=True, help="Show all variables of a counterexample, step by step.")
+engine_option = click.option(
+    "--engine",
+    type=click.Choice(ENGINES),
+    default="native",
+    show_default=True,
+    help="Compiled, or CPython itself (slow, exact).",
+)
+property_option = click.option(
+    "--property",
+    "properties",
+    multiple=True,
+    metavar="NAME",
+    help="Check only this property (may be repeated).",
+)
+stats_option = click.option(
+    "--stats", is_flag=True, help="Also show the counts and methods behind the verdict."
+)
+full_option = click.option(
+    "--full", is_flag=True, help="Show all variables of a counterexample, step by step."
+)
 search_options = together(
     engine_option,
-    click.option("--symmetry/--no-symmetry", default=None, help="Treat states that differ only in the names of nodes or values as one."),
-    click.option("--eager/--no-eager", default=None, help="Send messages as early as possible, and forget those that can have no effect."),
-    click.option("--cover/--no-cover", default=None, help="Skip a state that was seen with more messages (default: on with --eager)."),
+    click.option(
+        "--symmetry/--no-symmetry",
+        default=None,
+        help="Treat states that differ only in the names of nodes or values as one.",
+    ),
+    click.option(
+        "--eager/--no-eager",
+        default=None,
+        help="Send messages as early as possible, and forget those that can have no effect.",
+    ),
+    click.option(
+        "--cover/--no-cover",
+        default=None,
+        help="Skip a state that was seen with more messages (default: on with --eager).",
+    ),
     workers_option,
-    click.option("--max-memory", callback=byte_size, metavar="SIZE", help="Stop when this process needs more, e.g. 4GB; else at 80 % of the memory."),
-    click.option("--max-depth", type=click.IntRange(min=0), default=None, help="Explore at most this many steps from the start."),
+    click.option(
+        "--max-memory",
+        callback=byte_size,
+        metavar="SIZE",
+        help="Stop when this process needs more, e.g. 4GB; else at 80 % of the memory.",
+    ),
+    click.option(
+        "--max-depth",
+        type=click.IntRange(min=0),
+        default=None,
+        help="Explore at most this many steps from the start.",
+    ),
 )
 start_options = together(
-    click.option("--from", "from_file", type=click.Path(), metavar="FILE", help="Start at a state of the run that --itf has saved in FILE."),
-    click.option("--at", type=int, metavar="STEP", help="The step of that run after which to start (default: the last)."),
+    click.option(
+        "--from",
+        "from_file",
+        type=click.Path(),
+        metavar="FILE",
+        help="Start at a state of the run that --itf has saved in FILE.",
+    ),
+    click.option(
+        "--at",
+        type=int,
+        metavar="STEP",
+        help="The step of that run after which to start (default: the last).",
+    ),
 )
 
 
@@ -200,16 +301,26 @@ def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
     cover = asked.get("cover")
     if cover and (eager is False or asked["max_depth"] is not None):
         other = "--no-eager" if eager is False else "--max-depth"
-        raise IonianError(f"--cover and {other} do not go together: covering sends all messages at once. Leave one of them out.")
+        raise IonianError(
+            f"--cover and {other} do not go together: covering sends all messages at once. Leave one of them out."
+        )
     eager = cover or eager
     if eager is None:
         eager = is_eager_by_default(protocol) and asked["max_depth"] is None
-    return asked | {"symmetry": symmetry, "eager": eager, "cover": eager if cover is None else cover}
+    return asked | {
+        "symmetry": symmetry,
+        "eager": eager,
+        "cover": eager if cover is None else cover,
+    }
 
 
 def after_counterexample(html_file: Path | None) -> str:
     """The options that help to understand a counterexample. All commands that find one have them."""
-    return f"next: open {html_file} in a browser" if html_file else "next: --full shows all variables, --html run.html writes the run as a page"
+    return (
+        f"next: open {html_file} in a browser"
+        if html_file
+        else "next: --full shows all variables, --html run.html writes the run as a page"
+    )
 
 
 @dataclass(frozen=True)
@@ -222,7 +333,13 @@ class Output:
     itf_file: Path | None
     html_file: Path | None
 
-    def finish(self, protocol: Protocol, result: EngineResult, print_report: Callable[..., None], next_step: str = "") -> int:
+    def finish(
+        self,
+        protocol: Protocol,
+        result: EngineResult,
+        print_report: Callable[..., None],
+        next_step: str = "",
+    ) -> int:
         """Write the files, print the report, and return the exit status. `next_step` is printed if there is no counterexample."""
         if result.trace is None or self.html_file is None:
             write_counterexample(self.itf_file, self.html_file, protocol, result.trace)
@@ -232,7 +349,9 @@ class Output:
                 write_counterexample(self.itf_file, self.html_file, protocol, result.trace)
         write_json(self.json_file, as_json(result))
         print_report(console(), result, full=self.full, stats=self.stats)
-        print_next(console(), next_step if result.trace is None else after_counterexample(self.html_file))
+        print_next(
+            console(), next_step if result.trace is None else after_counterexample(self.html_file)
+        )
         return EXIT_STATUS[result.verdict]
 
 
@@ -248,26 +367,49 @@ def output_options(command: Callable[..., int]) -> Callable[..., int]:
     return together(full_option, stats_option, result_options)(with_output)
 
 
-def build(reference: str, sizes: dict[str, int | None], without: Sequence[str], quorum_texts: Sequence[str]) -> Protocol:
+def build(
+    reference: str,
+    sizes: dict[str, int | None],
+    without: Sequence[str],
+    quorum_texts: Sequence[str],
+) -> Protocol:
     """The protocol that the arguments describe."""
     cls = find_protocol(reference)
-    scope = Scope(**{**(cls.default_scope or Scope()).sizes, **{n: s for n, s in sizes.items() if s is not None}})
+    scope = Scope(
+        **{
+            **(cls.default_scope or Scope()).sizes,
+            **{n: s for n, s in sizes.items() if s is not None},
+        }
+    )
     missing = [name for name in cls.scope_names() if name not in scope.sizes]
     if missing:
-        raise ScopeError(f"scope: {cls.ir.name} has no default size for {', '.join(missing)}; give {' '.join(f'{scope_option(n)} 2' for n in missing)}")
+        raise ScopeError(
+            f"scope: {cls.ir.name} has no default size for {', '.join(missing)}; give {' '.join(f'{scope_option(n)} 2' for n in missing)}"
+        )
     voting = _scope_names(cls, ir.sorts_with_quorums(cls.ir))
     with_subsets = _scope_names(cls, ir.sorts_with_subsets(cls.ir))
     for name, size in scope.sizes.items():
-        largest = _LARGEST_WITH_QUORUMS if name in (*voting, *with_subsets) else _LARGEST if name in cls.sort_names() else _LARGEST_CONSTANT
+        largest = (
+            _LARGEST_WITH_QUORUMS
+            if name in (*voting, *with_subsets)
+            else _LARGEST
+            if name in cls.sort_names()
+            else _LARGEST_CONSTANT
+        )
         if size > largest:
             found = f"{scope_option(name, cls)} {size} is too large for any search"
             raise ScopeError(f"{found}; the greatest number is {largest}")
     return cls(scope, without=tuple(without), quorums=read_quorums(cls, quorum_texts, scope))
 
 
-def read_quorums(cls: type[Protocol], texts: Sequence[str], scope: Scope) -> dict[str, QuorumSystem]:
+def read_quorums(
+    cls: type[Protocol], texts: Sequence[str], scope: Scope
+) -> dict[str, QuorumSystem]:
     """The quorum systems in the values of `--quorums`, by sort."""
-    return dict(_quorum_system(cls, _scope_names(cls, ir.sorts_with_quorums(cls.ir)), text, scope) for text in texts)
+    return dict(
+        _quorum_system(cls, _scope_names(cls, ir.sorts_with_quorums(cls.ir)), text, scope)
+        for text in texts
+    )
 
 
 def _scope_names(cls: type[Protocol], sorts: frozenset[str]) -> list[str]:
@@ -275,16 +417,22 @@ def _scope_names(cls: type[Protocol], sorts: frozenset[str]) -> list[str]:
     return [name for name, sort in cls.sort_names().items() if sort.name in sorts]
 
 
-def _quorum_system(cls: type[Protocol], voting: list[str], text: str, scope: Scope) -> tuple[str, QuorumSystem]:
+def _quorum_system(
+    cls: type[Protocol], voting: list[str], text: str, scope: Scope
+) -> tuple[str, QuorumSystem]:
     if not voting:
         raise ScopeError(f"--quorums {text}: {cls.ir.name} has no quorums; leave the option out")
     name, equals, system = text.rpartition("=")
     if not equals:
         if len(voting) != 1:
-            raise ScopeError(f"--quorums {text}: {cls.ir.name} has quorums of {', '.join(voting)}; write --quorums SORT={text}")
+            raise ScopeError(
+                f"--quorums {text}: {cls.ir.name} has quorums of {', '.join(voting)}; write --quorums SORT={text}"
+            )
         name = voting[0]
     elif name not in voting:
-        raise ScopeError(f"--quorums {text}: {cls.ir.name} has no quorums of `{name}`, but of {', '.join(voting)}")
+        raise ScopeError(
+            f"--quorums {text}: {cls.ir.name} has no quorums of `{name}`, but of {', '.join(voting)}"
+        )
     try:
         found = _read_system(system)
     except ValueError:
@@ -301,7 +449,9 @@ def _read_system(text: str) -> QuorumSystem:
     if kind == "weighted":
         return weighted([int(weight) for weight in argument.split(",")])
     if kind == "explicit":
-        return explicit(*([int(member) for member in quorum.split(",")] for quorum in argument.split("/")))
+        return explicit(
+            *([int(member) for member in quorum.split(",")] for quorum in argument.split("/"))
+        )
     raise ValueError(text)
 
 
@@ -341,11 +491,15 @@ def start_of(protocol: Protocol, from_file: str | None, at: int | None) -> Trace
     """The trace from which a search starts, checked again. Raises IonianError if it is not a trace of this protocol at this scope."""
     if from_file is None:
         if at is not None:
-            raise IonianError("--at names a step of a saved run: give that run too, with --from FILE")
+            raise IonianError(
+                "--at names a step of a saved run: give that run too, with --from FILE"
+            )
         return None
     origin, (_, trace) = Origin.of(protocol), read_trace(from_file)
     if (trace.origin.spec, trace.origin.scope) != (origin.spec, origin.scope):
-        raise IonianError(f"{from_file} is a run of {trace.origin.spec} at {trace.origin.scope}, not of {origin.spec} at {origin.scope}")
+        raise IonianError(
+            f"{from_file} is a run of {trace.origin.spec} at {trace.origin.scope}, not of {origin.spec} at {origin.scope}"
+        )
     chosen = trace.until(len(trace.steps) if at is None else at)
     wrong = first_wrong_step(protocol, chosen)
     if wrong:

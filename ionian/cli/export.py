@@ -22,9 +22,22 @@ def export() -> None:
 
 
 @export.command("tla", cls=SpecCommand)
-@click.option("--symmetry/--no-symmetry", default=False, help="Let TLC count states that differ only by renaming nodes or values as one.")
-@click.option("--refines", metavar="ABSTRACT", help="Let TLC also check that SPEC refines this spec.")
-@click.option("-o", "--output", type=click.Path(path_type=Path, file_okay=False), required=True, metavar="DIR", help="Folder for the files.")
+@click.option(
+    "--symmetry/--no-symmetry",
+    default=False,
+    help="Let TLC count states that differ only by renaming nodes or values as one.",
+)
+@click.option(
+    "--refines", metavar="ABSTRACT", help="Let TLC also check that SPEC refines this spec."
+)
+@click.option(
+    "-o",
+    "--output",
+    type=click.Path(path_type=Path, file_okay=False),
+    required=True,
+    metavar="DIR",
+    help="Folder for the files.",
+)
 def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, output: Path) -> None:
     """Write SPEC as a TLA+ module and a configuration for TLC.
 
@@ -38,7 +51,9 @@ def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, outpu
     if mapping is not None:
         abstract, _ = abstraction(protocol, mapping.name)
         if abstract.ir.name == name:
-            raise IonianError(f"both specs are called {name}, and TLA+ needs two names; rename one of the classes")
+            raise IonianError(
+                f"both specs are called {name}, and TLA+ needs two names; rename one of the classes"
+            )
         texts[f"{abstract.ir.name}.tla"] = tla.abstract_module(abstract)
     try:
         output.mkdir(parents=True, exist_ok=True)
@@ -49,4 +64,6 @@ def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, outpu
     for file, text in texts.items():
         write_file(output / file, text)
     click.echo(f"Wrote {', '.join(str(output / file) for file in texts)}")
-    click.echo(f"To check {name} with TLC:\n  cd {output}; java -cp /path/to/tla2tools.jar tlc2.TLC -config {name}.cfg {name}")
+    click.echo(
+        f"To check {name} with TLC:\n  cd {output}; java -cp /path/to/tla2tools.jar tlc2.TLC -config {name}.cfg {name}"
+    )

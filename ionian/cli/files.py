@@ -22,12 +22,16 @@ Decorator = Callable[[Callable[..., Any]], Callable[..., Any]]
 
 def together(*options: Decorator) -> Decorator:
     """Several options as one decorator, in the order of the help."""
-    return lambda command: reduce(lambda decorated, option: option(decorated), reversed(options), command)
+    return lambda command: reduce(
+        lambda decorated, option: option(decorated), reversed(options), command
+    )
 
 
 def output_option(*names: str, help_text: str) -> Decorator:
     """An option for an output file."""
-    return click.option(*names, type=click.Path(path_type=Path), callback=writable, metavar="FILE", help=help_text)
+    return click.option(
+        *names, type=click.Path(path_type=Path), callback=writable, metavar="FILE", help=help_text
+    )
 
 
 def writable(ctx: click.Context, param: click.Parameter, value: Path | None) -> Path | None:
@@ -46,11 +50,19 @@ def writable(ctx: click.Context, param: click.Parameter, value: Path | None) -> 
 
 
 json_option = output_option("--json", "json_file", help_text="Write the whole result.")
-html_option = output_option("--html", "html_file", help_text="Write the counterexample as a page for a browser.")
-result_options = together(json_option, output_option("--itf", "itf_file", help_text="Save the counterexample, in the format ITF."), html_option)
+html_option = output_option(
+    "--html", "html_file", help_text="Write the counterexample as a page for a browser."
+)
+result_options = together(
+    json_option,
+    output_option("--itf", "itf_file", help_text="Save the counterexample, in the format ITF."),
+    html_option,
+)
 
 
-def write_counterexample(itf_file: Path | None, html_file: Path | None, protocol: Protocol, trace: Trace | None) -> None:
+def write_counterexample(
+    itf_file: Path | None, html_file: Path | None, protocol: Protocol, trace: Trace | None
+) -> None:
     """Write a trace as ITF and as a page, if these files were requested. If there is no trace, say that the files are unchanged."""
     for path in (itf_file, html_file):
         if path is not None and trace is None:
@@ -70,7 +82,11 @@ JSON_FORMAT = 1
 def write_json(path: Path | None, document: Mapping[str, Any] | list[Any]) -> None:
     """Write a result or a list of results as JSON, if a file was requested."""
     if path is not None:
-        stamped = [_stamped(result) for result in document] if isinstance(document, list) else _stamped(document)
+        stamped = (
+            [_stamped(result) for result in document]
+            if isinstance(document, list)
+            else _stamped(document)
+        )
         write_file(path, json.dumps(stamped, indent=1) + "\n")
 
 

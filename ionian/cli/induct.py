@@ -23,9 +23,27 @@ from spec.language import Protocol
 
 
 @click.command(cls=SpecCommand)
-@click.option("--k", type=click.IntRange(min=1), default=1, show_default=True, help="Number of consecutive states in which the invariants are assumed.")
-@click.option("--property", "properties", multiple=True, metavar="NAME", help="Test only this property (may be repeated). All invariants are still assumed.")
-@click.option("--slots", type=click.IntRange(1, 1000), default=4, show_default=True, help="Greatest number of members of a large set in the first state.")
+@click.option(
+    "--k",
+    type=click.IntRange(min=1),
+    default=1,
+    show_default=True,
+    help="Number of consecutive states in which the invariants are assumed.",
+)
+@click.option(
+    "--property",
+    "properties",
+    multiple=True,
+    metavar="NAME",
+    help="Test only this property (may be repeated). All invariants are still assumed.",
+)
+@click.option(
+    "--slots",
+    type=click.IntRange(1, 1000),
+    default=4,
+    show_default=True,
+    help="Greatest number of members of a large set in the first state.",
+)
 @click.option(
     "--timeout",
     type=click.FloatRange(min=0, min_open=True),
@@ -33,11 +51,26 @@ from spec.language import Protocol
     metavar="SECONDS",
     help="Stop after this time.",
 )
-@click.option("--max-memory", callback=byte_size, default="1GB", show_default=True, metavar="SIZE", help="Memory of the search for the first state.")
+@click.option(
+    "--max-memory",
+    callback=byte_size,
+    default="1GB",
+    show_default=True,
+    metavar="SIZE",
+    help="Memory of the search for the first state.",
+)
 @stats_option
 @html_option
 @json_option
-def induct(*, protocol: Protocol, properties: tuple[str, ...], stats: bool, html_file: Path | None, json_file: Path | None, **settings: Any) -> int:
+def induct(
+    *,
+    protocol: Protocol,
+    properties: tuple[str, ...],
+    stats: bool,
+    html_file: Path | None,
+    json_file: Path | None,
+    **settings: Any,
+) -> int:
     """Test whether any step can break the invariants.
 
     Invariants are inductive if every step from a state that satisfies all of them leads to another such state. Then they hold in
@@ -49,14 +82,30 @@ def induct(*, protocol: Protocol, properties: tuple[str, ...], stats: bool, html
     """
     report.follows = True
     with live_line(console(stderr=True), "writing the formula") as show:
-        result = run_induct(protocol, properties=properties or None, progress=lambda goal, word: show(f"{goal}: {word}"), **settings)
+        result = run_induct(
+            protocol,
+            properties=properties or None,
+            progress=lambda goal, word: show(f"{goal}: {word}"),
+            **settings,
+        )
     write_json(json_file, result.to_json())
     found = result.counterexample
     if html_file is not None and found is not None:
-        trace = Trace(Origin.of(protocol), found.states[0], tuple(zip(found.steps, found.states[1:], strict=False)))
-        reason: Json = {"verdict": "NOT INDUCTIVE", "name": found.goal, "doc": "The first state may be unreachable.", "values": []}
+        trace = Trace(
+            Origin.of(protocol),
+            found.states[0],
+            tuple(zip(found.steps, found.states[1:], strict=False)),
+        )
+        reason: Json = {
+            "verdict": "NOT INDUCTIVE",
+            "name": found.goal,
+            "doc": "The first state may be unreachable.",
+            "values": [],
+        }
         write_file(html_file, write_page(protocol, trace, reason=reason))
     elif html_file is not None:
-        write_counterexample(None, html_file, protocol, None if result.violation is None else result.violation.trace)
+        write_counterexample(
+            None, html_file, protocol, None if result.violation is None else result.violation.trace
+        )
     print_induction(console(), result, stats)
     return EXIT_STATUS[result.verdict]

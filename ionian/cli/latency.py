@@ -31,24 +31,91 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
     try:
         return microseconds(Decimal(value))
     except (InvalidOperation, ValueError) as error:
-        reason = f"`{value}` is not a number of milliseconds" if isinstance(error, InvalidOperation) else str(error)
+        reason = (
+            f"`{value}` is not a number of milliseconds"
+            if isinstance(error, InvalidOperation)
+            else str(error)
+        )
         raise click.BadParameter(reason, ctx, param) from None
 
 
 @click.command()
-@click.option("--topology", "reference", default="three-zones", show_default=True, metavar="FILE", help=f"{', '.join(shipped())}, or a TOML file.")
-@click.option("--nodes", "--servers", "sizes", type=int, multiple=True, default=(3,), show_default=True, metavar="N", help="Cluster size (may be repeated).")
+@click.option(
+    "--topology",
+    "reference",
+    default="three-zones",
+    show_default=True,
+    metavar="FILE",
+    help=f"{', '.join(shipped())}, or a TOML file.",
+)
+@click.option(
+    "--nodes",
+    "--servers",
+    "sizes",
+    type=int,
+    multiple=True,
+    default=(3,),
+    show_default=True,
+    metavar="N",
+    help="Cluster size (may be repeated).",
+)
 @disk_option
-@click.option("--fsync", callback=_microseconds, default="1", show_default=True, metavar="MS", help="Milliseconds of a synchronous disk write.")
-@click.option("--election-timeout", callback=_microseconds, metavar="MS", help="Wait this long for a leader; default 1000, more for slow networks or disks.")
-@click.option("--jitter/--no-jitter", default=True, help="Vary message times as the topology says, or not at all.")
-@click.option("--operations", type=click.IntRange(1, 1_000_000), default=300, show_default=True, metavar="N", help="Operations timed for each figure.")
-@click.option("--crashes", type=click.IntRange(1, 1_000_000), default=30, show_default=True, metavar="N", help="Leader crashes timed.")
-@click.option("--seed", type=click.IntRange(min=0), default=1, show_default=True, metavar="N", help="The same seed gives the same figures.")
+@click.option(
+    "--fsync",
+    callback=_microseconds,
+    default="1",
+    show_default=True,
+    metavar="MS",
+    help="Milliseconds of a synchronous disk write.",
+)
+@click.option(
+    "--election-timeout",
+    callback=_microseconds,
+    metavar="MS",
+    help="Wait this long for a leader; default 1000, more for slow networks or disks.",
+)
+@click.option(
+    "--jitter/--no-jitter",
+    default=True,
+    help="Vary message times as the topology says, or not at all.",
+)
+@click.option(
+    "--operations",
+    type=click.IntRange(1, 1_000_000),
+    default=300,
+    show_default=True,
+    metavar="N",
+    help="Operations timed for each figure.",
+)
+@click.option(
+    "--crashes",
+    type=click.IntRange(1, 1_000_000),
+    default=30,
+    show_default=True,
+    metavar="N",
+    help="Leader crashes timed.",
+)
+@click.option(
+    "--seed",
+    type=click.IntRange(min=0),
+    default=1,
+    show_default=True,
+    metavar="N",
+    help="The same seed gives the same figures.",
+)
 @click.option("--stats", is_flag=True, help="Also show all figures as tables.")
 @output_option("--json", "json_file", help_text="Write all figures.")
 @output_option("--plot", "picture", help_text="Draw all figures: .svg or .png.")
-def latency(*, reference: str, sizes: tuple[int, ...], jitter: bool, stats: bool, json_file: Path | None, picture: Path | None, **asked: Any) -> int:
+def latency(
+    *,
+    reference: str,
+    sizes: tuple[int, ...],
+    jitter: bool,
+    stats: bool,
+    json_file: Path | None,
+    picture: Path | None,
+    **asked: Any,
+) -> int:
     """Simulate how long writes and reads take across regions.
 
     Runs Ionian's Raft on a simulated cluster. Times writes and reads, then crashes the leader and times how long no write succeeds.
@@ -77,7 +144,9 @@ def latency(*, reference: str, sizes: tuple[int, ...], jitter: bool, stats: bool
             if len(studies) > 1:
                 out.print()
             print_answer(out, studies[-1], settings)
-        out.print(Text("All figures: --stats. Your network: --topology (docs/simulate-a-cluster.md)."))
+        out.print(
+            Text("All figures: --stats. Your network: --topology (docs/simulate-a-cluster.md).")
+        )
         if stats:
             out.print()
             print_heading(out, topology, settings)

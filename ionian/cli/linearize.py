@@ -30,9 +30,22 @@ _LEAST_FOR_LOCATING = 2.0
 
 
 @click.command()
-@click.argument("files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE...")
-@click.option("--model", "model_name", type=click.Choice(list(MODELS)), required=True, help="register: read, write and cas. kv: get, put and append.")
-@click.option("--format", "format_name", type=click.Choice(list(FORMATS)), help="The files' format (default: the contents tell; docs/histories.md).")
+@click.argument(
+    "files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE..."
+)
+@click.option(
+    "--model",
+    "model_name",
+    type=click.Choice(list(MODELS)),
+    required=True,
+    help="register: read, write and cas. kv: get, put and append.",
+)
+@click.option(
+    "--format",
+    "format_name",
+    type=click.Choice(list(FORMATS)),
+    help="The files' format (default: the contents tell; docs/histories.md).",
+)
 @click.option(
     "--first-values",
     type=click.Choice(["unknown", "empty"]),
@@ -93,7 +106,11 @@ def linearize(
         result = _report(out, result, timeout, is_alone=len(files) == 1)
         began_empty = history.format != "ionian" if existing_data is None else not existing_data
         if result.violation is not None and began_empty and is_about_first_value(result.violation):
-            put(out, "next: if the key had a value before the history began, add --first-values unknown", 0)
+            put(
+                out,
+                "next: if the key had a value before the history began, add --first-values unknown",
+                0,
+            )
         results.append(result)
         statuses.add(EXIT_STATUS[result.verdict])
     if statuses == {0} and len(files) > 1:

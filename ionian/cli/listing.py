@@ -49,7 +49,12 @@ def _show_all(out: Console) -> None:
         _heading(out, title)
         for name, what in specs.items():
             sizes = _sizes_in_use(find_protocol(name))
-            out.print(Text(f"  {name:<15} {what:<26} {' '.join(f'{sort}={size}' for sort, size in sizes.items())}"), soft_wrap=True)
+            out.print(
+                Text(
+                    f"  {name:<15} {what:<26} {' '.join(f'{sort}={size}' for sort, size in sizes.items())}"
+                ),
+                soft_wrap=True,
+            )
     out.print()
     put(out, "The last column is the default scope: the size of system that a check covers.", 0)
     _next(out, {"ionian list raft": "show one spec in full", "ionian check raft": "check it"})
@@ -68,13 +73,23 @@ def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:
     found = protocol.ir
     _heading(out, f"{name}  ({short_path(found.place.file)}:{found.place.line})")
     put(out, first_line(found.doc), 2)
-    _section(out, "Actions: the steps that the system can take", {a.name: a.doc for a in found.actions})
+    _section(
+        out, "Actions: the steps that the system can take", {a.name: a.doc for a in found.actions}
+    )
     for kind, title in _PROPERTIES.items():
-        built_in = {TYPE_INVARIANT: "Every variable has a value of its type, within the scope."} if kind == "invariant" else {}
+        built_in = (
+            {TYPE_INVARIANT: "Every variable has a value of its type, within the scope."}
+            if kind == "invariant"
+            else {}
+        )
         _section(out, title, {**built_in, **{p.name: p.doc for p in found.of_kind(kind)}})
     switches = {f"{switch_option(name)} 1": doc for name, doc in found.switches}
     _section(out, "Switches: parts that a search has only on request", switches)
-    _section(out, "Rules: to see what one prevents, remove it with --without RULE", {rule: "" for _, rule in found.rules})
+    _section(
+        out,
+        "Rules: to see what one prevents, remove it with --without RULE",
+        {rule: "" for _, rule in found.rules},
+    )
     out.print()
     sizes = (protocol.default_scope or Scope()).sizes
     names = {**sizes, **protocol.scope_names()}
@@ -84,7 +99,9 @@ def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:
     if found.rules:
         following[f"ionian break {name}"] = "see what each rule prevents"
     for refinement in found.refinements:
-        following[f"ionian refine {name} {spec_reference(refinement.target)}"] = f"check that it refines {refinement.target.__name__}"
+        following[f"ionian refine {name} {spec_reference(refinement.target)}"] = (
+            f"check that it refines {refinement.target.__name__}"
+        )
     if name in PROVED:
         following[f"ionian prove {name}"] = "prove it for clusters of any size"
     _next(out, following)
@@ -94,7 +111,9 @@ def _next(out: Console, commands: dict[str, str]) -> None:
     """Print the next commands, one on each line."""
     width = max(map(len, commands))
     for position, (command, purpose) in enumerate(commands.items()):
-        out.print(Text(f"{'' if position else 'Next:':<6}{command:<{width}}  {purpose}"), soft_wrap=True)
+        out.print(
+            Text(f"{'' if position else 'Next:':<6}{command:<{width}}  {purpose}"), soft_wrap=True
+        )
 
 
 def _heading(out: Console, text: str) -> None:

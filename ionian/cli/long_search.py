@@ -14,17 +14,35 @@ from spec.language import IonianError
 
 _FOLDER = click.Path(path_type=Path, file_okay=False)
 long_search_options = together(
-    click.option("--save", type=_FOLDER, metavar="DIR", help="Save the search in a new folder, so that it can go on after an early end."),
-    click.option("--resume", type=_FOLDER, metavar="DIR", help="Go on with a search that --save has saved."),
-    click.option("--on", type=click.Choice(FLEETS), help="Explore on a cluster: RAY_ADDRESS names it, or a local one starts (docs/check.md)."),
-    click.option("--max-time", type=click.FloatRange(min=0, min_open=True), metavar="SECONDS", help="Stop after this time, compiling included."),
+    click.option(
+        "--save",
+        type=_FOLDER,
+        metavar="DIR",
+        help="Save the search in a new folder, so that it can go on after an early end.",
+    ),
+    click.option(
+        "--resume", type=_FOLDER, metavar="DIR", help="Go on with a search that --save has saved."
+    ),
+    click.option(
+        "--on",
+        type=click.Choice(FLEETS),
+        help="Explore on a cluster: RAY_ADDRESS names it, or a local one starts (docs/check.md).",
+    ),
+    click.option(
+        "--max-time",
+        type=click.FloatRange(min=0, min_open=True),
+        metavar="SECONDS",
+        help="Stop after this time, compiling included.",
+    ),
 )
 
 
 def save_of(save: Path | None, resume: Path | None) -> Save | None:
     """The folder of the search, if there is one."""
     if save and resume:
-        raise IonianError("--save begins a search and --resume goes on with one; leave one of them out")
+        raise IonianError(
+            "--save begins a search and --resume goes on with one; leave one of them out"
+        )
     folder = resume or save
     return Save(folder, resume=resume is not None) if folder else None
 
@@ -43,8 +61,20 @@ def former_defaults(resume: Path | None) -> dict[str, object]:
 def going_on(saved: Save) -> str:
     """The command that goes on with this search. If it ended before it had written anything, that is the same command."""
     context = click.get_current_context()
-    words = [word for word in context.meta["words"] if word != "--estimate" and not word.startswith(("--save=", "--resume="))]
+    words = [
+        word
+        for word in context.meta["words"]
+        if word != "--estimate" and not word.startswith(("--save=", "--resume="))
+    ]
     for option in ("--save", "--resume"):
         if option in words:
             del words[words.index(option) : words.index(option) + 2]
-    return "next: " + shlex.join(["ionian", str(context.command.name), *words, "--resume" if saved.about.exists() else "--save", str(saved.folder)])
+    return "next: " + shlex.join(
+        [
+            "ionian",
+            str(context.command.name),
+            *words,
+            "--resume" if saved.about.exists() else "--save",
+            str(saved.folder),
+        ]
+    )

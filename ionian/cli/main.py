@@ -51,7 +51,12 @@ COMMANDS = {
     "Service": {"serve": "serve.serve", "inspect": "inspecting.inspect"},
 }
 """The commands, grouped by what they work on. Each has its module in this folder, and its name there."""
-_PLACES = {name: place for commands in COMMANDS.values() for name, place in commands.items() if " " not in name}
+_PLACES = {
+    name: place
+    for commands in COMMANDS.values()
+    for name, place in commands.items()
+    if " " not in name
+}
 
 
 class Commands(click.Group):
@@ -61,10 +66,14 @@ class Commands(click.Group):
         """The names of the commands."""
         return list(_PLACES)
 
-    def resolve_command(self, ctx: click.Context, args: list[str]) -> tuple[str | None, click.Command | None, list[str]]:
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
         """The command that the arguments begin with. For an unknown name, the error suggests a similar one."""
         if args[0] not in (*_PLACES, "graph"):
-            ctx.fail(f"no such command: {args[0]}{did_you_mean(args[0], [*_PLACES, 'trace validate', 'trace merge'])}")
+            ctx.fail(
+                f"no such command: {args[0]}{did_you_mean(args[0], [*_PLACES, 'trace validate', 'trace merge'])}"
+            )
         if not set(ctx.help_option_names) & set(args):
             check_sources()
         return super().resolve_command(ctx, args)
@@ -79,7 +88,9 @@ class Commands(click.Group):
 
         module, _, name = _PLACES[cmd_name].rpartition(".")
         with live_line(Console(stderr=True), "starting"):
-            return cast(click.Command, getattr(importlib.import_module(f"ionian.cli.{module}"), name))
+            return cast(
+                click.Command, getattr(importlib.import_module(f"ionian.cli.{module}"), name)
+            )
 
     def format_help(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """Write one line for each command, so that all of it fits a terminal of 80 by 24."""
@@ -93,7 +104,9 @@ def _summary(place: str) -> str:
     """The first line of a command's docstring. Help is fast because the file is not imported."""
     module, _, name = place.rpartition(".")
     tree = ast.parse(Path(__file__).with_name(f"{module}.py").read_text(encoding="utf-8"))
-    function = next(node for node in tree.body if isinstance(node, ast.FunctionDef) and node.name == name)
+    function = next(
+        node for node in tree.body if isinstance(node, ast.FunctionDef) and node.name == name
+    )
     return (ast.get_docstring(function) or "").partition("\n")[0].removesuffix(".")
 
 
@@ -102,7 +115,14 @@ def _hyphenated(name: str) -> str:
     return name.replace("_", "-")
 
 
-@click.group(cls=Commands, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100, "token_normalize_func": _hyphenated})
+@click.group(
+    cls=Commands,
+    context_settings={
+        "help_option_names": ["-h", "--help"],
+        "max_content_width": 100,
+        "token_normalize_func": _hyphenated,
+    },
+)
 @click.version_option(__version__, message="ionian %(version)s")
 def ionian() -> None:
     """Check consensus protocols and their code. Start with `ionian check raft`."""
@@ -114,7 +134,9 @@ def run(arguments: Sequence[str] | None = None) -> int:
     try:
         status = ionian.main(args=words, prog_name="ionian", standalone_mode=False)
         if status != USAGE_ERROR and (sources := elsewhere(words)):
-            click.echo(f"{'checked against' if words[0] == 'trace' else 'checked'}: {sources}", err=True)
+            click.echo(
+                f"{'checked against' if words[0] == 'trace' else 'checked'}: {sources}", err=True
+            )
         return status if isinstance(status, int) else 0
     except click.exceptions.NoArgsIsHelpError as error:
         click.echo(error.format_message(), err=True)
@@ -133,7 +155,10 @@ def run(arguments: Sequence[str] | None = None) -> int:
         click.echo("interrupted", err=True)
         return INCONCLUSIVE
     except MemoryError:
-        click.echo("out of memory: choose a smaller scope, or end in good order with --max-memory", err=True)
+        click.echo(
+            "out of memory: choose a smaller scope, or end in good order with --max-memory",
+            err=True,
+        )
         return INCONCLUSIVE
     except (BrokenPipeError, SystemExit) as error:
         # At a closed pipe, click and rich exit with status 1, which would mean "violated".
@@ -150,7 +175,9 @@ def run(arguments: Sequence[str] | None = None) -> int:
         *_, (frame, line) = traceback.walk_tb(error.__traceback__)
         if not frame.f_globals.get("__name__", "").startswith("impl."):
             return report_internal_error(error)
-        return _error(f"{short_path(frame.f_code.co_filename)}:{line}: {type(error).__name__}: {error}")
+        return _error(
+            f"{short_path(frame.f_code.co_filename)}:{line}: {type(error).__name__}: {error}"
+        )
 
 
 def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
@@ -158,10 +185,14 @@ def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
     message = error.format_message().replace("\n\t", " ")
     if not isinstance(error, click.UsageError):
         return message
-    if message.startswith("Got unexpected extra argument") and any(w.startswith("-") for w in words):
+    if message.startswith("Got unexpected extra argument") and any(
+        w.startswith("-") for w in words
+    ):
         message += "; a value follows its option, in quotes if it has spaces"
     if error.ctx is None:
-        has_two_words = " ".join(words[:2]).startswith(("trace ", "export ", "refine impl", "prove impl"))
+        has_two_words = " ".join(words[:2]).startswith(
+            ("trace ", "export ", "refine impl", "prove impl")
+        )
         command = ["ionian", *(w for w in words[: 1 + has_two_words] if not w.startswith("-"))]
     else:
         # Only the help for a spec lists the options of its scope.
@@ -175,7 +206,12 @@ def _error(message: str) -> int:
 
     lines = f"error: {visible(message)}".split("\n")
     if sys.stderr.isatty():
-        wrapper = textwrap.TextWrapper(shutil.get_terminal_size().columns, subsequent_indent="  ", break_on_hyphens=False, break_long_words=False)
+        wrapper = textwrap.TextWrapper(
+            shutil.get_terminal_size().columns,
+            subsequent_indent="  ",
+            break_on_hyphens=False,
+            break_long_words=False,
+        )
         lines = [wrapper.fill(line) for line in lines]
     click.echo("\n".join(lines), err=True)
     return USAGE_ERROR

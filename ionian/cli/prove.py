@@ -58,7 +58,13 @@ class ProveCommand(click.Command):
 
 @click.command(cls=ProveCommand)
 @click.argument("spec")
-@click.option("--lemma", "lemmas", multiple=True, metavar="NAME", help="Prove only this lemma or property, and the lemmas that it needs (may be repeated).")
+@click.option(
+    "--lemma",
+    "lemmas",
+    multiple=True,
+    metavar="NAME",
+    help="Prove only this lemma or property, and the lemmas that it needs (may be repeated).",
+)
 @click.option(
     "--why",
     metavar="[NAME]",
@@ -74,15 +80,51 @@ class ProveCommand(click.Command):
     metavar="NAME",
     help="Check only the steps of this action (may be repeated). `init` stands for the initial states, `implied` for what follows from the lemmas.",
 )
-@click.option("--without", multiple=True, metavar="RULE", help="Remove a rule of the protocol (may be repeated); the proof should fail.")
-@click.option("--seed", type=click.IntRange(0, 2**31 - 1), default=0, show_default=True, help="Random seed of the solver.")
-@click.option("--timeout", type=click.FloatRange(min=0, min_open=True), default=Limits.timeout, show_default=True, help="Seconds for one query to the solver.")
-@click.option("--jobs", type=click.IntRange(min=1), default=None, help="Solver processes (default: one for each core).")
-@click.option("--max-memory", callback=byte_size, metavar="SIZE", help="Memory of all solvers together, e.g. 4GB.")
+@click.option(
+    "--without",
+    multiple=True,
+    metavar="RULE",
+    help="Remove a rule of the protocol (may be repeated); the proof should fail.",
+)
+@click.option(
+    "--seed",
+    type=click.IntRange(0, 2**31 - 1),
+    default=0,
+    show_default=True,
+    help="Random seed of the solver.",
+)
+@click.option(
+    "--timeout",
+    type=click.FloatRange(min=0, min_open=True),
+    default=Limits.timeout,
+    show_default=True,
+    help="Seconds for one query to the solver.",
+)
+@click.option(
+    "--jobs",
+    type=click.IntRange(min=1),
+    default=None,
+    help="Solver processes (default: one for each core).",
+)
+@click.option(
+    "--max-memory",
+    callback=byte_size,
+    metavar="SIZE",
+    help="Memory of all solvers together, e.g. 4GB.",
+)
 @stats_option
 @output_option("--graph", "graph_file", help_text="Draw the graph of lemmas: .svg.")
-@click.option("--suggest", "suggesting", is_flag=True, help="Search for the missing lemmas, print them, and prove the spec with them.")
-@click.option("--candidates", metavar="FILE", help="With --suggest: also try the lemmas of path/to/file.py:ClassName, a class that extends SPEC's.")
+@click.option(
+    "--suggest",
+    "suggesting",
+    is_flag=True,
+    help="Search for the missing lemmas, print them, and prove the spec with them.",
+)
+@click.option(
+    "--candidates",
+    metavar="FILE",
+    help="With --suggest: also try the lemmas of path/to/file.py:ClassName, a class that extends SPEC's.",
+)
 @click.option(
     "--max-time",
     type=click.FloatRange(min=0, min_open=True),
@@ -128,16 +170,34 @@ def prove(
     if max_time is not None and not suggesting:
         raise click.UsageError("--max-time needs --suggest; --timeout limits each query of a proof")
     if why is not None:
-        others = {"--lemma": lemmas, "--action": actions, "--without": without, "--graph": graph_file, "--smt": smt_folder, "--suggest": suggesting}
+        others = {
+            "--lemma": lemmas,
+            "--action": actions,
+            "--without": without,
+            "--graph": graph_file,
+            "--smt": smt_folder,
+            "--suggest": suggesting,
+        }
         if given := [name for name, value in others.items() if value]:
-            raise click.UsageError(f"--why explains one lemma of the whole proof; leave out {' and '.join(given)}")
+            raise click.UsageError(
+                f"--why explains one lemma of the whole proof; leave out {' and '.join(given)}"
+            )
         if why == _ALL_LEMMAS:
             return _list_lemmas(spec, json_file)
         return _explain(spec, why, Limits(timeout, seed, max_memory), json_file)
     if suggesting:
-        narrower = {"--lemma": lemmas, "--action": actions, "--without": without, "--graph": graph_file, "--json": json_file, "--smt": smt_folder}
+        narrower = {
+            "--lemma": lemmas,
+            "--action": actions,
+            "--without": without,
+            "--graph": graph_file,
+            "--json": json_file,
+            "--smt": smt_folder,
+        }
         if given := [name for name, value in narrower.items() if value]:
-            raise click.UsageError(f"--suggest looks at the whole proof, with all rules, and only prints its result; leave out {' and '.join(given)}")
+            raise click.UsageError(
+                f"--suggest looks at the whole proof, with all rules, and only prints its result; leave out {' and '.join(given)}"
+            )
         return suggest_lemmas(spec, candidates, Limits(timeout, seed, max_memory), max_time, stats)
     load = functools.partial(find_proof, spec)
     lemmas = tuple(present_name(name, [p.name for p in load().ir.properties]) for name in lemmas)
@@ -146,7 +206,14 @@ def prove(
     more_may_follow = bool(lemmas) and not actions  # those of the lemmas that the proof has used
     with live_line(console(stderr=True), "starting the solvers") as show:
         progress = _counting(show, more_may_follow)
-        proof = run_proof(load, selection=Selection(lemmas, actions), without=without, limits=limits, jobs=workers, progress=progress)
+        proof = run_proof(
+            load,
+            selection=Selection(lemmas, actions),
+            without=without,
+            limits=limits,
+            jobs=workers,
+            progress=progress,
+        )
     write_json(json_file, proof.to_json())
     if graph_file is not None or smt_folder is not None:
         _write_files(proof, graph_file, smt_folder)
@@ -154,7 +221,9 @@ def prove(
     return EXIT_STATUS[proof.verdict]
 
 
-def _counting(show: Callable[[str], None], more_may_follow: bool) -> Callable[[Discharge, int], None]:
+def _counting(
+    show: Callable[[str], None], more_may_follow: bool
+) -> Callable[[Discharge, int], None]:
     """A function that counts each outcome, and shows the totals."""
     found = Counter[bool]()
     more = "; more may follow" if more_may_follow else ""

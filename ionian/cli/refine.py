@@ -20,7 +20,13 @@ from spec.language import Protocol
 class RefineCommand(SpecCommand):
     """The command for two specs. With `impl` in place of the first one, `ionian refine impl` runs instead."""
 
-    def make_context(self, info_name: str | None, args: list[str], parent: click.Context | None = None, **extra: Any) -> click.Context:
+    def make_context(
+        self,
+        info_name: str | None,
+        args: list[str],
+        parent: click.Context | None = None,
+        **extra: Any,
+    ) -> click.Context:
         """Use the command `refine impl` if the first argument is `impl`."""
         if args[:1] == ["impl"]:
             return refine_impl.make_context(f"{info_name} impl", args[1:], parent, **extra)
@@ -34,12 +40,22 @@ class RefineCommand(SpecCommand):
         except click.MissingParameter as error:
             if error.param is None or error.param.name != "abstract":
                 raise
-            modules = [refinement.target.__module__ for refinement in find_protocol(spec).ir.refinements]
-            commands = [f"`ionian refine {spec} {m.removeprefix('spec.').replace('_', '-')}`" for m in modules if m.startswith("spec.")]
+            modules = [
+                refinement.target.__module__ for refinement in find_protocol(spec).ir.refinements
+            ]
+            commands = [
+                f"`ionian refine {spec} {m.removeprefix('spec.').replace('_', '-')}`"
+                for m in modules
+                if m.startswith("spec.")
+            ]
             if (name := spec.replace("-", "_")) in IMPLEMENTATIONS:
-                commands.append(f"`ionian refine impl {spec}` to check impl/{name} against its spec")
+                commands.append(
+                    f"`ionian refine impl {spec}` to check impl/{name} against its spec"
+                )
             write = f"; write {', or '.join(commands)}" if commands else ""
-            raise click.UsageError(f"missing ABSTRACT, the simpler protocol that {spec} refines{write}", ctx) from None
+            raise click.UsageError(
+                f"missing ABSTRACT, the simpler protocol that {spec} refines{write}", ctx
+            ) from None
 
 
 @click.command(cls=RefineCommand)
@@ -47,7 +63,15 @@ class RefineCommand(SpecCommand):
 @search_options
 @long_search_options
 @output_options
-def refine(*, protocol: Protocol, abstract: str, save: Path | None, resume: Path | None, output: Output, **asked: Any) -> int:
+def refine(
+    *,
+    protocol: Protocol,
+    abstract: str,
+    save: Path | None,
+    resume: Path | None,
+    output: Output,
+    **asked: Any,
+) -> int:
     """Check that a protocol behaves like a simpler one.
 
     SPEC says what its state means in ABSTRACT: its refinement mapping. Every step of SPEC must be a step of ABSTRACT, or a stutter, which
@@ -57,5 +81,16 @@ def refine(*, protocol: Protocol, abstract: str, save: Path | None, resume: Path
     """
     saved = save_of(save, resume)
     with live_progress(console(stderr=True)) as progress:
-        result = run_refine(protocol, find_protocol(abstract), save=saved, progress=progress, **settings_of(protocol, asked))
-    return output.finish(protocol, result, print_refinement, going_on(saved) if saved and result.stopped and result.trace is None else "")
+        result = run_refine(
+            protocol,
+            find_protocol(abstract),
+            save=saved,
+            progress=progress,
+            **settings_of(protocol, asked),
+        )
+    return output.finish(
+        protocol,
+        result,
+        print_refinement,
+        going_on(saved) if saved and result.stopped and result.trace is None else "",
+    )

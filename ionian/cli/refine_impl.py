@@ -52,12 +52,39 @@ class _Name(click.Choice[str]):
 
 @click.command("impl")
 @click.argument("name", type=_Name(list(IMPLEMENTATIONS)), metavar="NAME")
-@click.option("--against", metavar="REV", help="Check a refactor: also compare with this git revision, and repeat the proof.")
-@click.option("--same", is_flag=True, help="With --against, a difference in behaviour is a failure.")
-@click.option("--seeds", type=click.IntRange(min=1), default=SEEDS, show_default=True, metavar="N", help="Use the seeds 0 to N-1. Each gives several runs.")
-@click.option("--seed", type=click.IntRange(min=0), default=None, metavar="K", help="Use only seed K.")
-@click.option("--nodes", "--servers", "nodes", type=click.IntRange(min=1), default=None, metavar="N", help="Number of nodes.  [default: 1 to 7, mixed]")
-@click.option("--full", is_flag=True, help="For a run that diverges, also show it as Python, and the whole state.")
+@click.option(
+    "--against",
+    metavar="REV",
+    help="Check a refactor: also compare with this git revision, and repeat the proof.",
+)
+@click.option(
+    "--same", is_flag=True, help="With --against, a difference in behaviour is a failure."
+)
+@click.option(
+    "--seeds",
+    type=click.IntRange(min=1),
+    default=SEEDS,
+    show_default=True,
+    metavar="N",
+    help="Use the seeds 0 to N-1. Each gives several runs.",
+)
+@click.option(
+    "--seed", type=click.IntRange(min=0), default=None, metavar="K", help="Use only seed K."
+)
+@click.option(
+    "--nodes",
+    "--servers",
+    "nodes",
+    type=click.IntRange(min=1),
+    default=None,
+    metavar="N",
+    help="Number of nodes.  [default: 1 to 7, mixed]",
+)
+@click.option(
+    "--full",
+    is_flag=True,
+    help="For a run that diverges, also show it as Python, and the whole state.",
+)
 @stats_option
 @result_options
 def refine_impl(
@@ -124,9 +151,14 @@ def _check_options(against: str | None, same: bool, seeds: int, seed: int | None
     """Refuse options that do not go together."""
     context = click.get_current_context()
     if seed is not None and context.get_parameter_source("seeds") is ParameterSource.COMMANDLINE:
-        raise click.UsageError(f"--seed {seed} uses one seed, --seeds {seeds} uses {number(seeds)}; give only one of them", context)
+        raise click.UsageError(
+            f"--seed {seed} uses one seed, --seeds {seeds} uses {number(seeds)}; give only one of them",
+            context,
+        )
     if same and against is None:
-        raise click.UsageError("--same compares with a revision; add one, as in --against HEAD", context)
+        raise click.UsageError(
+            "--same compares with a revision; add one, as in --against HEAD", context
+        )
 
 
 def _collect_garbage_rarely() -> None:
@@ -137,29 +169,58 @@ def _collect_garbage_rarely() -> None:
 
 def _progress(seeds: int, now: Campaign) -> Text:
     rate = now.events / now.seconds if now.seconds else 0
-    return Text(f"seed {number(now.seed + 1)} of {number(seeds)}  {number(now.runs)} runs  {number(now.events)} events checked  {number(round(rate))} events/s")
+    return Text(
+        f"seed {number(now.seed + 1)} of {number(seeds)}  {number(now.runs)} runs  {number(now.events)} events checked  {number(round(rate))} events/s"
+    )
 
 
 def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
     """Print the verdict, what was covered and what was not, and the next command."""
     runs = counted(campaign.runs, "run")
     if campaign.stopped:
-        out.print(verdict_line(campaign.verdict, f"{campaign.stopped} after {runs}; these match the spec"))
+        out.print(
+            verdict_line(campaign.verdict, f"{campaign.stopped} after {runs}; these match the spec")
+        )
     elif campaign.objection:
-        put(out, f"{runs} match the spec. But the nodes must also serve clients, and that could not be checked in all.", 0)
+        put(
+            out,
+            f"{runs} match the spec. But the nodes must also serve clients, and that could not be checked in all.",
+            0,
+        )
         out.print(verdict_line(campaign.verdict, campaign.objection))
     else:
-        out.print(verdict_line(campaign.verdict, f"{runs} match{'es' if campaign.runs == 1 else ''} the spec"))
-    put(out, f"covered: {campaign.subject.place} against {campaign.spec_file}, {counted(campaign.events, 'event')}, {duration(campaign.seconds)}", 0)
-    sizes = [f"{number(times)} with {counted(nodes, 'node')}" for nodes, times in sorted(campaign.sizes.items())]
+        out.print(
+            verdict_line(
+                campaign.verdict, f"{runs} match{'es' if campaign.runs == 1 else ''} the spec"
+            )
+        )
+    put(
+        out,
+        f"covered: {campaign.subject.place} against {campaign.spec_file}, {counted(campaign.events, 'event')}, {duration(campaign.seconds)}",
+        0,
+    )
+    sizes = [
+        f"{number(times)} with {counted(nodes, 'node')}"
+        for nodes, times in sorted(campaign.sizes.items())
+    ]
     put(out, f"runs: {', '.join(sizes)}", 2)
     if any(campaign.situations.values()):
         rarest = sorted(campaign.situations.items(), key=lambda item: item[1])[:_RAREST]
-        put(out, f"rarest situations: {', '.join(f'{_words(name)} {times}' for name, times in rarest)}", 2)
-    if kinds := [f"{number(campaign.covered[kind])} {kind}" for kind in (SCRIPTED, GUIDED, ROUTED) if campaign.covered[kind]]:
+        put(
+            out,
+            f"rarest situations: {', '.join(f'{_words(name)} {times}' for name, times in rarest)}",
+            2,
+        )
+    if kinds := [
+        f"{number(campaign.covered[kind])} {kind}"
+        for kind in (SCRIPTED, GUIDED, ROUTED)
+        if campaign.covered[kind]
+    ]:
         put(out, f"including {listed(kinds)}", 2)
     _print_caveats(out, campaign.caveats)
-    put(out, f"next: {_command(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}", 0)
+    put(
+        out, f"next: {_command(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}", 0
+    )
 
 
 def _print_caveats(out: Console, caveats: Sequence[Caveat]) -> None:
@@ -178,14 +239,29 @@ def _print_caveats(out: Console, caveats: Sequence[Caveat]) -> None:
 
 def _print_counts(out: Console, campaign: Campaign) -> None:
     """Print all counts."""
-    rate = f", {number(round(campaign.events / campaign.seconds))} events/s" if campaign.seconds else ""
-    put(out, f"{counted(campaign.events, 'event')} of the implementation, {counted(campaign.steps, 'step')} of the spec{rate}", 0)
+    rate = (
+        f", {number(round(campaign.events / campaign.seconds))} events/s"
+        if campaign.seconds
+        else ""
+    )
+    put(
+        out,
+        f"{counted(campaign.events, 'event')} of the implementation, {counted(campaign.steps, 'step')} of the spec{rate}",
+        0,
+    )
     if held := campaign.covered[HELD]:
         invariant = f"the invariant of `ionian prove impl {campaign.subject.name}`"
         put(out, f"{invariant} held in {counted(held, 'sampled run')}", 0)
-    for head, counts in (("situations", campaign.situations), ("steps of the spec", campaign.step_kinds)):
+    for head, counts in (
+        ("situations", campaign.situations),
+        ("steps of the spec", campaign.step_kinds),
+    ):
         if counts:
-            put(out, f"{head}: {', '.join(f'{_words(name)} {number(times)}' for name, times in counts.items())}", 0)
+            put(
+                out,
+                f"{head}: {', '.join(f'{_words(name)} {number(times)}' for name, times in counts.items())}",
+                0,
+            )
 
 
 def _words(name: str) -> str:
@@ -207,14 +283,21 @@ def _print_divergence(out: Console, campaign: Campaign, full: bool) -> None:
     out.print()
     out.print(verdict_line(campaign.verdict, _fault(campaign)))
     if not full:
-        out.print(f"next: {_command(campaign)} --seed {campaign.seed} --full (this run as Python)", soft_wrap=True)
+        out.print(
+            f"next: {_command(campaign)} --seed {campaign.seed} --full (this run as Python)",
+            soft_wrap=True,
+        )
 
 
 def _fault(campaign: Campaign) -> str:
     """What is wrong with the run that fails; empty if none does."""
     if campaign.failure is None:
         return ""
-    words: dict[type, str] = {RefinementViolation: f"does not follow {campaign.spec_file}", BrokenDuty: "breaks a duty beyond the spec", Stuck: "gets stuck"}
+    words: dict[type, str] = {
+        RefinementViolation: f"does not follow {campaign.spec_file}",
+        BrokenDuty: "breaks a duty beyond the spec",
+        Stuck: "gets stuck",
+    }
     what = words.get(type(campaign.failure.error), "fails")
     return f"{campaign.subject.place} {what} (seed {campaign.seed})"
 
@@ -223,6 +306,9 @@ def _write_run(itf_file: Path | None, html_file: Path | None, campaign: Campaign
     """Write the run up to the divergence as a trace and as a page, if these files were requested."""
     for file, write in ((itf_file, Recording.to_itf), (html_file, write_recording)):
         if file is not None and (campaign.failure is None or not campaign.failure.play.moves):
-            click.echo(f"no {'divergence' if campaign.failure is None else 'recorded run'}: {file} is not written", err=True)
+            click.echo(
+                f"no {'divergence' if campaign.failure is None else 'recorded run'}: {file} is not written",
+                err=True,
+            )
         elif file is not None and campaign.failure is not None:
             write_file(file, write(recording_of(campaign.failure, campaign.subject.place)))

@@ -40,10 +40,21 @@ def replay(file: str, full: bool, html_file: Path | None) -> int:
     print_trace(out, trace, full=full)
     out.print()
     if trace.violates and not _shown(out, protocol, trace):
-        out.print(Text(f"{file}: each step is right, but the last state does not violate {trace.violates}", style="bold red"), soft_wrap=True)
+        out.print(
+            Text(
+                f"{file}: each step is right, but the last state does not violate {trace.violates}",
+                style="bold red",
+            ),
+            soft_wrap=True,
+        )
         return 1
     write_counterexample(None, html_file, protocol, trace)
-    out.print(Text(f"VALID  {counted(len(trace.steps), 'step')} of {trace.origin.spec}, each checked again", style="green"))
+    out.print(
+        Text(
+            f"VALID  {counted(len(trace.steps), 'step')} of {trace.origin.spec}, each checked again",
+            style="green",
+        )
+    )
     return 0
 
 

@@ -24,7 +24,15 @@ from impl.simulation.faults import Fault
 from impl.simulation.history import Operation as ClientOperation
 from impl.simulation.history import to_text
 from impl.simulation.latency import SECOND
-from impl.simulation.nemesis import KINDS, draw_changes, draw_cluster, draw_faults, draw_outage, draw_strandings, with_leases
+from impl.simulation.nemesis import (
+    KINDS,
+    draw_changes,
+    draw_cluster,
+    draw_faults,
+    draw_outage,
+    draw_strandings,
+    with_leases,
+)
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import READS, Workload
 from ionian.cli.files import output_option, write_json
@@ -115,7 +123,11 @@ class Run(Judged):
         if self.result is None:
             error = f"{type(self.error).__name__}: {self.error}"
             return {"seed": self.simulation.seed, **judged, "error": error}
-        stuck = "clients are not served" if self.change_completed else "a change of members does not end"
+        stuck = (
+            "clients are not served"
+            if self.change_completed
+            else "a change of members does not end"
+        )
         return {
             "seed": self.simulation.seed,
             **self.result.to_json(),
@@ -137,24 +149,90 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     names = {"all": kinds, "none": ()}.get(value, tuple(value.split(",")))
     for name in names:
         if name not in kinds:
-            raise click.BadParameter(f"unknown kind of fault `{name}`; write all, none, or some of {', '.join(kinds)}", ctx, param)
+            raise click.BadParameter(
+                f"unknown kind of fault `{name}`; write all, none, or some of {', '.join(kinds)}",
+                ctx,
+                param,
+            )
     return names
 
 
 @click.command("run")
 @click.argument("protocol", type=click.Choice(list(PROTOCOLS)), metavar="PROTOCOL")
-@click.option("--nodes", "--servers", "nodes", type=click.IntRange(1, 99), default=3, show_default=True, metavar="N", help="Number of nodes in the cluster.")
-@click.option("--seed", type=int, default=0, show_default=True, metavar="K", help="Seed of the first run. The same seed gives the same run.")
-@click.option("--runs", type=click.IntRange(min=1), default=1, show_default=True, metavar="N", help="Number of runs, each with the next seed.")
-@click.option("--seconds", type=click.IntRange(min=1), default=10, show_default=True, metavar="N", help="Simulated time of each run.")
-@click.option("--faults", callback=_kinds, default="all", show_default=True, metavar="KIND,...", help=f"all, none, or some of {', '.join(_KINDS)}.")
-@click.option("--leases/--no-leases", default=None, help="Read by leases, with drifting clocks (raft only). By default, every third seed does.")
 @click.option(
-    "--drift", type=click.IntRange(0, 99), metavar="PERCENT", help="Read by leases, and let clocks drift this far, even beyond what the nodes allow for."
+    "--nodes",
+    "--servers",
+    "nodes",
+    type=click.IntRange(1, 99),
+    default=3,
+    show_default=True,
+    metavar="N",
+    help="Number of nodes in the cluster.",
 )
-@click.option("--model", type=click.Choice(list(MODELS)), default="register", show_default=True, help="What clients use: a register or a key-value store.")
-@click.option("--clients", type=click.IntRange(1, 10_000), default=5, show_default=True, metavar="N", help="Number of clients.")
-@click.option("--real", is_flag=True, is_eager=True, help=f"Run real processes on loopback, in real time (raft only). Its faults: {', '.join(real_run.KINDS)}.")
+@click.option(
+    "--seed",
+    type=int,
+    default=0,
+    show_default=True,
+    metavar="K",
+    help="Seed of the first run. The same seed gives the same run.",
+)
+@click.option(
+    "--runs",
+    type=click.IntRange(min=1),
+    default=1,
+    show_default=True,
+    metavar="N",
+    help="Number of runs, each with the next seed.",
+)
+@click.option(
+    "--seconds",
+    type=click.IntRange(min=1),
+    default=10,
+    show_default=True,
+    metavar="N",
+    help="Simulated time of each run.",
+)
+@click.option(
+    "--faults",
+    callback=_kinds,
+    default="all",
+    show_default=True,
+    metavar="KIND,...",
+    help=f"all, none, or some of {', '.join(_KINDS)}.",
+)
+@click.option(
+    "--leases/--no-leases",
+    default=None,
+    help="Read by leases, with drifting clocks (raft only). By default, every third seed does.",
+)
+@click.option(
+    "--drift",
+    type=click.IntRange(0, 99),
+    metavar="PERCENT",
+    help="Read by leases, and let clocks drift this far, even beyond what the nodes allow for.",
+)
+@click.option(
+    "--model",
+    type=click.Choice(list(MODELS)),
+    default="register",
+    show_default=True,
+    help="What clients use: a register or a key-value store.",
+)
+@click.option(
+    "--clients",
+    type=click.IntRange(1, 10_000),
+    default=5,
+    show_default=True,
+    metavar="N",
+    help="Number of clients.",
+)
+@click.option(
+    "--real",
+    is_flag=True,
+    is_eager=True,
+    help=f"Run real processes on loopback, in real time (raft only). Its faults: {', '.join(real_run.KINDS)}.",
+)
 @click.option(
     "--virtual",
     is_flag=True,
@@ -162,13 +240,39 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     help="Run whole replicas on a simulated network and disk (raft only). "
     f"Its faults: {', '.join(virtual_run.KINDS)}.",
 )
-@click.option("--kills", type=click.IntRange(min=1), metavar="N", help="With --real: go on until each run has killed this many processes.")
-@click.option("--full", is_flag=True, help="For a run that fails, also show the cluster's settings and all faults.")
-@output_option("--history", "history_file", help_text="Write the history of the last run, for `ionian linearize`.")
-@output_option("--trace", "trace_file", help_text="Write what the nodes of the last run did, for `ionian trace validate` (raft only).")
+@click.option(
+    "--kills",
+    type=click.IntRange(min=1),
+    metavar="N",
+    help="With --real: go on until each run has killed this many processes.",
+)
+@click.option(
+    "--full",
+    is_flag=True,
+    help="For a run that fails, also show the cluster's settings and all faults.",
+)
+@output_option(
+    "--history",
+    "history_file",
+    help_text="Write the history of the last run, for `ionian linearize`.",
+)
+@output_option(
+    "--trace",
+    "trace_file",
+    help_text="Write what the nodes of the last run did, for `ionian trace validate` (raft only).",
+)
 @output_option("--json", "json_file", help_text="Write the verdicts.")
 def run_cluster(
-    *, protocol: str, model: str, seed: int, runs: int, full: bool, history_file: Path | None, trace_file: Path | None, json_file: Path | None, **asked: Any
+    *,
+    protocol: str,
+    model: str,
+    seed: int,
+    runs: int,
+    full: bool,
+    history_file: Path | None,
+    trace_file: Path | None,
+    json_file: Path | None,
+    **asked: Any,
 ) -> int:
     """Run the code in a simulated cluster, under faults.
 
@@ -191,28 +295,53 @@ def run_cluster(
         simulated = _virtual_plan(protocol, seed, model)
         return run_real(simulated, runs, history_file, trace_file, json_file)
     if asked.pop("real", False):
-        plan = real_run.Plan(seed, asked["nodes"], asked["seconds"], kills, asked["faults"], model, asked["clients"])
-        _check_real_options(protocol, plan, {"--leases": asked["leases"], "--drift": asked["drift"] is not None, "--full": full})
+        plan = real_run.Plan(
+            seed, asked["nodes"], asked["seconds"], kills, asked["faults"], model, asked["clients"]
+        )
+        _check_real_options(
+            protocol,
+            plan,
+            {"--leases": asked["leases"], "--drift": asked["drift"] is not None, "--full": full},
+        )
         return run_real(plan, runs, history_file, trace_file, json_file)
     if kills:
-        raise click.UsageError("--kills counts real processes; add --real", click.get_current_context())
+        raise click.UsageError(
+            "--kills counts real processes; add --real", click.get_current_context()
+        )
     if protocol == "paxos" and model != "register":
-        raise click.UsageError(f"--model {model}: paxos decides a single value; leave --model out", click.get_current_context())
+        raise click.UsageError(
+            f"--model {model}: paxos decides a single value; leave --model out",
+            click.get_current_context(),
+        )
     if trace_file is not None and protocol != "raft":
-        raise click.UsageError(f"--trace: {protocol} writes no traces; only raft does", click.get_current_context())
+        raise click.UsageError(
+            f"--trace: {protocol} writes no traces; only raft does", click.get_current_context()
+        )
     _check_raft_options(protocol, asked["faults"], asked["leases"], asked["drift"])
     done: list[Run] = []
     traced: list[str] = []
     with live(console(stderr=True), Text, f"simulating seed {seed}") as progress:
         for of_run in range(seed, seed + runs):
             traced.clear()
-            last = _run(of_run, traced if trace_file else None, protocol=protocol, model=model, **asked)
+            last = _run(
+                of_run, traced if trace_file else None, protocol=protocol, model=model, **asked
+            )
             done.append(last)
             progress(f"run {number(len(done))} of {number(runs)}")
             if last.status:
                 break
     if history_file is not None:
-        write_file(history_file, to_text(last.simulation.history, [(fault, describe_fault(fault)) for fault in last.faults if fault.at <= last.simulation.now]))
+        write_file(
+            history_file,
+            to_text(
+                last.simulation.history,
+                [
+                    (fault, describe_fault(fault))
+                    for fault in last.faults
+                    if fault.at <= last.simulation.now
+                ],
+            ),
+        )
     if trace_file is not None:
         write_file(trace_file, "".join(f"{line}\n" for line in traced))
     write_json(json_file, [run.to_json() for run in done])
@@ -245,7 +374,9 @@ def _check_real_options(protocol: str, plan: real_run.Plan, simulated: dict[str,
         raise click.UsageError("--kills needs crash or outage among --faults", context)
 
 
-def _check_raft_options(protocol: str, faults: tuple[str, ...], leases: bool | None, drift: int | None) -> None:
+def _check_raft_options(
+    protocol: str, faults: tuple[str, ...], leases: bool | None, drift: int | None
+) -> None:
     context = click.get_current_context()
     if drift is not None and leases is False:
         raise click.UsageError("--drift: only leases read clocks; leave --no-leases out", context)
@@ -258,7 +389,13 @@ def _check_raft_options(protocol: str, faults: tuple[str, ...], leases: bool | N
         raise click.UsageError(f"--faults members: {protocol} has fixed members; use raft", context)
 
 
-def _raft_cluster(cluster: SimulatedCluster, seed: int, faults: tuple[str, ...], leases: bool | None, drift: int | None) -> SimulatedCluster:
+def _raft_cluster(
+    cluster: SimulatedCluster,
+    seed: int,
+    faults: tuple[str, ...],
+    leases: bool | None,
+    drift: int | None,
+) -> SimulatedCluster:
     """Add spare nodes and leases, if they are asked for. By default, seeds take turns."""
     if _MEMBERS in faults and (faults != _KINDS or seed % 2 == 0):
         cluster = replace(cluster, spares=_SPARES)
@@ -287,7 +424,11 @@ def _run(
     if protocol == "raft":
         cluster = _raft_cluster(cluster, seed, faults, leases, drift)
     workload = Workload(object="decree" if protocol == "paxos" else model, clients=clients)
-    schedule = list(draw_faults(seed, cluster.ids, seconds * SECOND, [kind for kind in faults if kind != _MEMBERS]))
+    schedule = list(
+        draw_faults(
+            seed, cluster.ids, seconds * SECOND, [kind for kind in faults if kind != _MEMBERS]
+        )
+    )
     if cluster.spares:
         schedule += draw_changes(seed, cluster.ids, seconds * SECOND)
     if "lease_ticks" in cluster.settings and {"partition", "drift"} <= set(faults):
@@ -301,7 +442,9 @@ def _run(
         overloaded = not changed and simulation.outruns_a_voter()
         end = simulation.now
         if changed and "crash" in faults:
-            for outage in draw_outage(seed, simulation.operator.goal.voters, end, end - 1 + 2 * _PATIENCE * SECOND):
+            for outage in draw_outage(
+                seed, simulation.operator.goal.voters, end, end - 1 + 2 * _PATIENCE * SECOND
+            ):
                 schedule.append(outage)
                 simulation.inject(outage)
         served = simulation.serves_clients(_PATIENCE * SECOND)
@@ -311,20 +454,39 @@ def _run(
     except Exception as error:  # any exception of the implementation under test is a finding
         return Run(simulation, schedule, error=error)
     except KeyboardInterrupt:
-        return Run(simulation, schedule, Result(_history(simulation), MODELS[model], "undecided", 0.0, stopped="interrupted"))
+        return Run(
+            simulation,
+            schedule,
+            Result(_history(simulation), MODELS[model], "undecided", 0.0, stopped="interrupted"),
+        )
     result = check_history(_history(simulation), MODELS[model])
     if served and changed:
         return Run(simulation, schedule, result)
-    return Run(simulation, schedule, result, unserved_from=end, change_completed=changed or not served)
+    return Run(
+        simulation, schedule, result, unserved_from=end, change_completed=changed or not served
+    )
 
 
 def _history(simulation: Simulation) -> History:
     """The history in the form in which `ionian linearize` reads it from a file."""
     operations = [
-        Operation(str(o.client), o.operation, o.key, o.arguments, o.outcome, o.result, o.invoked_event, o.returned_event, line)
+        Operation(
+            str(o.client),
+            o.operation,
+            o.key,
+            o.arguments,
+            o.outcome,
+            o.result,
+            o.invoked_event,
+            o.returned_event,
+            line,
+        )
         for line, o in enumerate(simulation.history, 1)
     ]
-    return History(f"{simulation.cluster.protocol}, {counted(simulation.cluster.nodes, 'node')}, seed {simulation.seed}", operations)
+    return History(
+        f"{simulation.cluster.protocol}, {counted(simulation.cluster.nodes, 'node')}, seed {simulation.seed}",
+        operations,
+    )
 
 
 def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Path | None) -> str:
@@ -334,7 +496,10 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
     for option in ("nodes", "seconds", "faults", "model", "clients", "drift"):
         if context.get_parameter_source(option) is ParameterSource.COMMANDLINE:
             value = context.params[option]
-            again += [f"--{option}", (",".join(value) or "none") if option == "faults" else str(value)]
+            again += [
+                f"--{option}",
+                (",".join(value) or "none") if option == "faults" else str(value),
+            ]
     if context.params["leases"] is not None:
         again.append("--leases" if context.params["leases"] else "--no-leases")
     if done[-1].status == 1:
@@ -351,19 +516,41 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
 def _print(out: Console, done: Sequence[Run], full: bool, next_command: str) -> None:
     """Print the verdict, what it covers and what it does not, and the next command. For a run that fails, print the findings first."""
     last = done[-1]
-    if last.status == EXIT_STATUS["undecided"] and last.result is not None and last.result.objection:
+    if (
+        last.status == EXIT_STATUS["undecided"]
+        and last.result is not None
+        and last.result.objection
+    ):
         print_result(out, last.result)
     elif last.status == EXIT_STATUS["undecided"]:
-        out.print(verdict_line("undecided", f"interrupted after {counted(len(done) - 1, 'run')}; no violation found in these"))
+        out.print(
+            verdict_line(
+                "undecided",
+                f"interrupted after {counted(len(done) - 1, 'run')}; no violation found in these",
+            )
+        )
     elif last.status:
         _print_finding(out, last, full)
     else:
-        name, title = last.simulation.cluster.protocol, MODELS[click.get_current_context().params["model"]].title
-        out.print(verdict_line("linearizable", f"{counted(len(done), 'run')} of {name}: clients saw one consistent {title}"))
-        nodes, faults = counted(last.simulation.cluster.nodes, "node"), counted(sum(len(run.faults) for run in done), "injected fault")
+        name, title = (
+            last.simulation.cluster.protocol,
+            MODELS[click.get_current_context().params["model"]].title,
+        )
+        out.print(
+            verdict_line(
+                "linearizable",
+                f"{counted(len(done), 'run')} of {name}: clients saw one consistent {title}",
+            )
+        )
+        nodes, faults = (
+            counted(last.simulation.cluster.nodes, "node"),
+            counted(sum(len(run.faults) for run in done), "injected fault"),
+        )
         put(out, f"covered: {nodes}, {faults}; afterwards, clients were served", 0)
         if name == "raft":
-            changes = counted(sum(run.simulation.operator.completed for run in done), "completed change")
+            changes = counted(
+                sum(run.simulation.operator.completed for run in done), "completed change"
+            )
             leases = counted(sum(run.has_leases for run in done), "run")
             put(out, f"{changes} of members; {leases} with leases and drifting clocks", 2)
         put(out, _operations(done), 0)
@@ -388,16 +575,33 @@ def _print_finding(out: Console, run: Run, full: bool) -> None:
         out.print()
     if run.error is not None:
         _print_error(out, run.error)
-        out.print(verdict_line("diverges", f"{where}: a node failed with {type(run.error).__name__} (seed {simulation.seed})"))
+        out.print(
+            verdict_line(
+                "diverges",
+                f"{where}: a node failed with {type(run.error).__name__} (seed {simulation.seed})",
+            )
+        )
     elif simulation.refused:
         more = len(simulation.refused) - 1
-        put(out, f"A node sent a message that no correct node sends{f'; {number(more)} more followed' if more else ''}:", 0)
+        put(
+            out,
+            f"A node sent a message that no correct node sends{f'; {number(more)} more followed' if more else ''}:",
+            0,
+        )
         put(out, f"{capitalized(name_nodes(simulation.refused[0]))}.", 0, style="bold")
         if run.result is not None and run.result.verdict == "not_linearizable":
             put(out, "The history of the clients is not linearizable.", 0)
         out.print()
-        out.print(verdict_line("diverges", f"{where}: a node sent an invalid message (seed {simulation.seed})"))
-    elif run.unserved_from is not None and run.result is not None and run.result.verdict != "not_linearizable":
+        out.print(
+            verdict_line(
+                "diverges", f"{where}: a node sent an invalid message (seed {simulation.seed})"
+            )
+        )
+    elif (
+        run.unserved_from is not None
+        and run.result is not None
+        and run.result.verdict != "not_linearizable"
+    ):
         _print_stuck(out, simulation, run.unserved_from)
         duty = "serve its clients" if run.change_completed else "complete a change of members"
         out.print(verdict_line("diverges", f"{where} does not {duty} (seed {simulation.seed})"))
@@ -406,7 +610,11 @@ def _print_finding(out: Console, run: Run, full: bool) -> None:
             _print_faults(out, run, simulation.history[run.result.violation.operation.line - 1])
         drift, allowed = simulation.cluster.drift, simulation.cluster.settings.get("max_drift", 0)
         if drift is not None and drift > allowed:
-            put(out, f"Clocks drift by up to {drift:.0%}, but the leases allow for {allowed:.0%} (max_drift).", 0)
+            put(
+                out,
+                f"Clocks drift by up to {drift:.0%}, but the leases allow for {allowed:.0%} (max_drift).",
+                0,
+            )
         print_result(out, run.result)
 
 
@@ -418,10 +626,16 @@ def _print_stuck(out: Console, simulation: Simulation, start: int) -> None:
             put(out, line, 2)
     out.print()
     answered = {
-        name: [operation.outcome == "ok" for operation in simulation.history if operation.invoked >= start and (operation.operation in READS) == reads]
+        name: [
+            operation.outcome == "ok"
+            for operation in simulation.history
+            if operation.invoked >= start and (operation.operation in READS) == reads
+        ]
         for name, reads in (("write", False), ("read", True))
     }
-    counts = " and ".join(f"{number(sum(found))} of {counted(len(found), name)}" for name, found in answered.items())
+    counts = " and ".join(
+        f"{number(sum(found))} of {counted(len(found), name)}" for name, found in answered.items()
+    )
     put(out, f"In the {_PATIENCE} s after the last fault, {counts} were answered.", 0, style="bold")
     out.print()
 
@@ -430,9 +644,17 @@ def _print_faults(out: Console, run: Run, operation: ClientOperation) -> None:
     """Print the last faults before a response that does not fit."""
     assert operation.returned is not None, "a violation is a response"
     began = operation.invoked - SECOND
-    near = [fault for fault in run.faults if fault.at <= operation.returned and getattr(fault, "until", fault.at) >= began]
+    near = [
+        fault
+        for fault in run.faults
+        if fault.at <= operation.returned and getattr(fault, "until", fault.at) >= began
+    ]
     if near:
-        put(out, f"The violation is at {operation.returned / SECOND:.2f} s. The last faults before it:", 0)
+        put(
+            out,
+            f"The violation is at {operation.returned / SECOND:.2f} s. The last faults before it:",
+            0,
+        )
         for fault in near[-_FAULTS:]:
             put(out, describe_fault(fault), 2)
         out.print()

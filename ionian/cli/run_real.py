@@ -216,6 +216,8 @@ def _print_failure(out: Console, plan: Plan, done: Sequence[_Run]) -> None:
         out.print(verdict_line("diverges", f"{_subject(plan)}: {findings} (seed {run.seed})"))
     elif run.history is None:
         runs = counted(len(done) - 1, "run")
-        out.print(verdict_line("undecided", f"interrupted after {runs}; no violation found in these"))
+        out.print(
+            verdict_line("undecided", f"interrupted after {runs}; no violation found in these")
+        )
     kept = "folders, logs" if isinstance(plan, real_run.Plan) else f"story (see {_STORY})"
     out.print(Text(f"The {kept} and traces of this run are in {run.root}"), soft_wrap=True)

@@ -17,7 +17,15 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 _FOLDER = click.Path(file_okay=False, path_type=Path)
-_EXTRA = ("google", "grpc", "prometheus_client", "sortedcontainers", "starlette", "uvicorn", "uvloop")
+_EXTRA = (
+    "google",
+    "grpc",
+    "prometheus_client",
+    "sortedcontainers",
+    "starlette",
+    "uvicorn",
+    "uvloop",
+)
 
 
 def _flag(name: str, meaning: str, **details: Any) -> Callable[[F], F]:
@@ -49,12 +57,16 @@ def _number(name: str, meaning: str, least: int, most: int) -> Callable[[F], F]:
 @_flag("data-dir", "Where it keeps its data (default: NAME.ionian).", type=_FOLDER, metavar="DIR")
 @_urls("listen-client-urls", "For gRPC (default: http://127.0.0.1:2379).")
 @_urls("advertise-client-urls", "The URLs announced to clients (default: the same).")
-@_urls("listen-client-http-urls", "For JSON and monitoring (default: port 2381 if gRPC's is not set).")
+@_urls(
+    "listen-client-http-urls", "For JSON and monitoring (default: port 2381 if gRPC's is not set)."
+)
 @_urls("listen-metrics-urls", "For /health, /version and /metrics alone.")
 @_urls("listen-peer-urls", "For the other members.")
 @_urls("initial-advertise-peer-urls", "The URL announced to them (default: the same).")
 @_flag("initial-cluster", "All members at the first start.", metavar="NAME=URL,...")
-@_flag("initial-cluster-state", "Found a cluster, or join one.", type=click.Choice(["new", "existing"]))
+@_flag(
+    "initial-cluster-state", "Found a cluster, or join one.", type=click.Choice(["new", "existing"])
+)
 @_flag("initial-cluster-token", "Tells clusters apart.", metavar="TEXT")
 @_file("cert-file", "The certificate for https:// client URLs.")
 @_file("key-file", "The key of that certificate.")

@@ -12,18 +12,51 @@ from spec.language import Protocol
 
 @click.command(cls=SpecCommand)
 @engine_option
-@click.option("--seed", type=int, default=0, show_default=True, help="The same seed gives the same walks.")
-@click.option("--walks", type=click.IntRange(min=1), default=100, show_default=True, help="How many walks.")
-@click.option("--steps", type=click.IntRange(min=1), default=100, show_default=True, help="How long each walk is at most.")
-@click.option("--uniform", is_flag=True, help="Give all possible actions the same probability, and do not prefer what is rare.")
+@click.option(
+    "--seed", type=int, default=0, show_default=True, help="The same seed gives the same walks."
+)
+@click.option(
+    "--walks", type=click.IntRange(min=1), default=100, show_default=True, help="How many walks."
+)
+@click.option(
+    "--steps",
+    type=click.IntRange(min=1),
+    default=100,
+    show_default=True,
+    help="How long each walk is at most.",
+)
+@click.option(
+    "--uniform",
+    is_flag=True,
+    help="Give all possible actions the same probability, and do not prefer what is rare.",
+)
 @property_option
 @output_options
-def simulate(*, protocol: Protocol, engine: str, seed: int, walks: int, steps: int, uniform: bool, properties: tuple[str, ...], output: Output) -> int:
+def simulate(
+    *,
+    protocol: Protocol,
+    engine: str,
+    seed: int,
+    walks: int,
+    steps: int,
+    uniform: bool,
+    properties: tuple[str, ...],
+    output: Output,
+) -> int:
     """Check random runs of a spec, also of large clusters.
 
     Every property of SPEC is checked at every step. If no violation is found, there may still be one in a run that was not tried.
     The walks prefer rare actions and rare values. The verdict names the actions and witnesses that they did not reach.
     """
     with live_progress(console(stderr=True)) as progress:
-        result = run_simulation(protocol, engine=engine, seed=seed, walks=walks, steps=steps, uniform=uniform, properties=properties or None, progress=progress)
+        result = run_simulation(
+            protocol,
+            engine=engine,
+            seed=seed,
+            walks=walks,
+            steps=steps,
+            uniform=uniform,
+            properties=properties or None,
+            progress=progress,
+        )
     return output.finish(protocol, result, print_simulation)

@@ -35,13 +35,25 @@ def elsewhere(command: Sequence[str]) -> str:
     own = own or any(".py" in word or word in ("-h", "--help", "--version") for word in command)
     if own or any(_copies(Path.cwd())):
         return ""
-    packages = ["impl"] if command[0] in ("run", "latency") else ["spec", "impl"] if command[:2] == ["refine", "impl"] else ["spec"]
-    return f"{' and '.join(f'{package}/' for package in packages)} in {_installed(packages[0]).parent}"
+    packages = (
+        ["impl"]
+        if command[0] in ("run", "latency")
+        else ["spec", "impl"]
+        if command[:2] == ["refine", "impl"]
+        else ["spec"]
+    )
+    return (
+        f"{' and '.join(f'{package}/' for package in packages)} in {_installed(packages[0]).parent}"
+    )
 
 
 def _copies(folder: Path) -> Iterator[str]:
     """The packages of Ionian in a folder."""
-    return (package for package, mark in _MARKS.items() if (folder / package / mark / "__init__.py").is_file())
+    return (
+        package
+        for package, mark in _MARKS.items()
+        if (folder / package / mark / "__init__.py").is_file()
+    )
 
 
 def _installed(package: str) -> Path:

@@ -15,7 +15,9 @@ _NOT_A_WHOLE_SEARCH = ("constraints", "max_depth", "estimate", "print_code")
 def refuse_beside_thorough() -> None:
     """Raise UsageError for options that choose one scope, or that bound the search."""
     if given := _given(*_OF_ONE_SCOPE, *_NOT_A_WHOLE_SEARCH):
-        raise click.UsageError(f"--thorough explores each scope of the spec's ladder to its end; leave out {' and '.join(given)}, or --thorough")
+        raise click.UsageError(
+            f"--thorough explores each scope of the spec's ladder to its end; leave out {' and '.join(given)}, or --thorough"
+        )
 
 
 def showing_removed_rules(protocol: Protocol, *, is_reduced: bool) -> Protocol:

@@ -28,12 +28,35 @@ def trace() -> None:
 
 
 @trace.command()
-@click.argument("files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE...")
-@click.option("--format", "format_name", type=click.Choice(list(FORMATS)), help="The format of the files (default: the contents tell).")
-@click.option("--continue", "goes_on", is_flag=True, help="Go on after an invalid line, and list all invalid lines by kind.")
-@output_option("--html", "html_file", help_text="Write the last steps before the verdict as a page for a browser (one FILE).")
+@click.argument(
+    "files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE..."
+)
+@click.option(
+    "--format",
+    "format_name",
+    type=click.Choice(list(FORMATS)),
+    help="The format of the files (default: the contents tell).",
+)
+@click.option(
+    "--continue",
+    "goes_on",
+    is_flag=True,
+    help="Go on after an invalid line, and list all invalid lines by kind.",
+)
+@output_option(
+    "--html",
+    "html_file",
+    help_text="Write the last steps before the verdict as a page for a browser (one FILE).",
+)
 @output_option("--json", "json_file", help_text="Write the verdicts.")
-def validate(*, files: tuple[Path, ...], format_name: str | None, goes_on: bool, html_file: Path | None, json_file: Path | None) -> int:
+def validate(
+    *,
+    files: tuple[Path, ...],
+    format_name: str | None,
+    goes_on: bool,
+    html_file: Path | None,
+    json_file: Path | None,
+) -> int:
     """Check whether each FILE shows a valid run of Raft. `-` is standard input.
 
     For an invalid trace, the report shows the first invalid line, what the node did wrong, and the rule of Raft that it
@@ -75,7 +98,9 @@ def validate(*, files: tuple[Path, ...], format_name: str | None, goes_on: bool,
 
 
 @trace.command()
-@click.argument("files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE...")
+@click.argument(
+    "files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE..."
+)
 def merge(*, files: tuple[Path, ...]) -> int:
     """Merge the FILEs of several nodes into one trace, and print it.
 

@@ -34,7 +34,11 @@ class WatchableCommand(SpecCommand):
             return super().parse_args(ctx, args)
         if options & {"--save", "--resume"}:
             ctx.fail("a saved search belongs to one text of the spec; leave --watch out")
-        ctx.exit(watch(file_of(reference), [str(self.name), *(word for word in args if word != "--watch")]))
+        ctx.exit(
+            watch(
+                file_of(reference), [str(self.name), *(word for word in args if word != "--watch")]
+            )
+        )
 
 
 def watch(file: Path, arguments: list[str]) -> int:
@@ -49,12 +53,24 @@ def watch(file: Path, arguments: list[str]) -> int:
                     Path(importlib.util.cache_from_source(str(path))).unlink()
             click.secho(f"--- {time.strftime('%H:%M:%S')} ---", dim=True, err=True)
             # With -P, the run imports the same Ionian as the installed command, whatever lies in the present folder.
-            with subprocess.Popen([sys.executable, *([] if sys.path[0] == str(Path.cwd()) else ["-P"]), "-m", "ionian", *arguments]) as run:
+            with subprocess.Popen(
+                [
+                    sys.executable,
+                    *([] if sys.path[0] == str(Path.cwd()) else ["-P"]),
+                    "-m",
+                    "ionian",
+                    *arguments,
+                ]
+            ) as run:
                 try:
                     while _texts(file) == texts:
                         if run.returncode is None and (ended := run.poll()) is not None:
                             status = ended
-                            click.secho(f"watching {', '.join(short_path(str(path)) for path in texts)}; Ctrl-C stops\n", dim=True, err=True)
+                            click.secho(
+                                f"watching {', '.join(short_path(str(path)) for path in texts)}; Ctrl-C stops\n",
+                                dim=True,
+                                err=True,
+                            )
                         time.sleep(_PAUSE)
                 finally:
                     run.terminate()
@@ -81,7 +97,11 @@ def _texts(file: Path) -> dict[Path, str]:
             if path not in found:
                 found[path] = path.read_text(encoding="utf-8", errors="replace")
                 modules = re.findall(r"^(?:from|import) +(\w[\w.]*)", found[path], re.MULTILINE)
-                waiting += [folder / f"{module.replace('.', '/')}.py" for module in modules for folder in file.parents[:3]]
+                waiting += [
+                    folder / f"{module.replace('.', '/')}.py"
+                    for module in modules
+                    for folder in file.parents[:3]
+                ]
                 waiting += _relative_imports(path, found[path])
     return found
 
@@ -89,7 +109,9 @@ def _texts(file: Path) -> dict[Path, str]:
 def _relative_imports(path: Path, text: str) -> list[Path]:
     """The files that `from .a import b` may mean."""
     found = []
-    for dots, module, names in re.findall(r"^from +(\.+)([\w.]*) +import +(.*)", text, re.MULTILINE):
+    for dots, module, names in re.findall(
+        r"^from +(\.+)([\w.]*) +import +(.*)", text, re.MULTILINE
+    ):
         for folder in path.parents[len(dots) - 1 : len(dots)]:
             package = folder.joinpath(*module.split("."))
             found += [Path(f"{package}.py"), package / "__init__.py"]

@@ -56,7 +56,13 @@ class Address:
     def take(self, move: Move) -> Address:
         """The address after one more step. It replaces the later steps."""
         recorded = min(self.recorded, self.at)
-        return replace(self, recorded=recorded, path=(*self.path[: self.at - recorded], move), at=self.at + 1, loop=None)
+        return replace(
+            self,
+            recorded=recorded,
+            path=(*self.path[: self.at - recorded], move),
+            at=self.at + 1,
+            loop=None,
+        )
 
     def go(self, at: int) -> Address:
         """The address of another state on the same path."""
@@ -64,13 +70,18 @@ class Address:
 
     def query(self) -> str:
         """The address as the query of a URL."""
-        found: list[tuple[str, object]] = [*self.sizes, *(("without", rule) for rule in self.without)]
+        found: list[tuple[str, object]] = [
+            *self.sizes,
+            *(("without", rule) for rule in self.without),
+        ]
         if self.start:
             found.append(("start", self.start))
         if self.recorded or not self.sizes:
             found.append(("recorded", self.recorded))
         if self.path:
-            found.append(("path", "".join(f"{_LETTERS[action]}{choice}" for action, choice in self.path)))
+            found.append(
+                ("path", "".join(f"{_LETTERS[action]}{choice}" for action, choice in self.path))
+            )
         if self.loop is not None:
             found.append(("loop", self.loop))
         if self.at != self.length:
@@ -84,10 +95,19 @@ def read_address(usual: Protocol, fields: Mapping[str, str], without: list[str])
     steps = read_steps(fields, 0, {*usual.scope.sizes, *switches, "without", "start", "loop"})
     least = usual.scope_names() | switches
     known = dict(usual.scope.sizes) | {name: 0 for name in switches if name in fields}
-    sizes = tuple((name, read_number(name, fields.get(name, str(size)), least[name], max(size, _LARGEST))) for name, size in known.items())
+    sizes = tuple(
+        (name, read_number(name, fields.get(name, str(size)), least[name], max(size, _LARGEST)))
+        for name, size in known.items()
+    )
     rules = tuple(sorted({type(usual).rule_named(rule) for rule in without}))
     loop = read_number("loop", fields["loop"], 0, steps.length) if "loop" in fields else None
-    return replace(steps, sizes=sizes, without=rules, start=read_number("start", fields.get("start", "0"), 0, 10**6), loop=loop)
+    return replace(
+        steps,
+        sizes=sizes,
+        without=rules,
+        start=read_number("start", fields.get("start", "0"), 0, 10**6),
+        loop=loop,
+    )
 
 
 def read_steps(fields: Mapping[str, str], recorded: int, others: Collection[str] = ()) -> Address:
@@ -95,27 +115,40 @@ def read_steps(fields: Mapping[str, str], recorded: int, others: Collection[str]
     known = {"recorded", "path", "at", *others}
     unknown = [name for name in fields if name not in known]
     if unknown:
-        raise IonianError(f"the address has an unknown field `{unknown[0][:40]}`; it may have {', '.join(sorted(known))}")
-    found = Address((), path=_read_path(fields.get("path", "")), recorded=read_number("recorded", fields.get("recorded", str(recorded)), 0, recorded))
+        raise IonianError(
+            f"the address has an unknown field `{unknown[0][:40]}`; it may have {', '.join(sorted(known))}"
+        )
+    found = Address(
+        (),
+        path=_read_path(fields.get("path", "")),
+        recorded=read_number("recorded", fields.get("recorded", str(recorded)), 0, recorded),
+    )
     return found.go(read_number("at", fields.get("at", str(found.length)), 0, found.length))
 
 
 def protocol_at(usual: Protocol, address: Address) -> Protocol:
     """The protocol that an address names. It has the quorums of the usual one."""
-    return type(usual)(Scope(**dict(address.sizes)), without=address.without, quorums=usual.quorum_systems)
+    return type(usual)(
+        Scope(**dict(address.sizes)), without=address.without, quorums=usual.quorum_systems
+    )
 
 
 def read_number(name: str, text: str, least: int, most: int) -> int:
     """The number in a field of an address. Raises IonianError if it is out of range."""
     if not re.fullmatch(r"[0-9]{1,7}", text) or not least <= int(text) <= most:
-        raise IonianError(f"`{name}` must be a whole number from {least} to {most}; the address has `{text[:40]}`")
+        raise IonianError(
+            f"`{name}` must be a whole number from {least} to {most}; the address has `{text[:40]}`"
+        )
     return int(text)
 
 
 def _read_path(text: str) -> tuple[Move, ...]:
     if not re.fullmatch(r"([a-z]{1,2}[0-9]{1,6})*", text):
         raise IonianError("`path` must be steps such as a0b12; copy the whole address")
-    found = tuple((_LETTERS.index(letters), int(choice)) for letters, choice in re.findall(r"([a-z]+)([0-9]+)", text))
+    found = tuple(
+        (_LETTERS.index(letters), int(choice))
+        for letters, choice in re.findall(r"([a-z]+)([0-9]+)", text)
+    )
     if len(found) > MOST_STEPS:
         raise IonianError(f"`path` has {len(found):,} steps; the most are {MOST_STEPS:,}")
     return found

@@ -35,7 +35,9 @@ class Behaviours:
         protocol = self.protocol(address)
         starts = protocol.initial_states()
         if address.start >= len(starts):
-            raise IonianError(f"`start` is {address.start}; {protocol.ir.name} has {len(starts)} initial states, counted from 0")
+            raise IonianError(
+                f"`start` is {address.start}; {protocol.ir.name} has {len(starts)} initial states, counted from 0"
+            )
         return Trace(Origin.of(protocol), starts[address.start])
 
     def choices(self, protocol: Protocol, act: ir.Action, state: State) -> list[Step]:
@@ -57,7 +59,9 @@ class Behaviours:
             steps.append((step, state))
         found = replace(start, steps=tuple(steps), loop=address.loop)
         if found.loop is not None and found.states[found.loop] != state:
-            raise IonianError(f"`loop` is {found.loop}, but the path does not return to the state after that step")
+            raise IonianError(
+                f"`loop` is {found.loop}, but the path does not return to the state after that step"
+            )
         return found
 
     def address_of(self, root: Address, initial: State, steps: Iterable[Step]) -> Address:
@@ -67,22 +71,36 @@ class Behaviours:
         state = initial if initial in starts else starts[0]
         path: list[Move] = []
         for step in steps:
-            number, act = next((i, a) for i, a in enumerate(protocol.ir.actions) if a.name == step.action)
+            number, act = next(
+                (i, a) for i, a in enumerate(protocol.ir.actions) if a.name == step.action
+            )
             choices = protocol.choices(act, state)
             after = protocol.attempt(state, step) if step in choices else None
             if after is None:
                 break
             path.append((number, choices.index(step)))
             state = after
-        return Address(root.sizes, root.without, starts.index(initial) if initial in starts else 0, tuple(path), len(path))
+        return Address(
+            root.sizes,
+            root.without,
+            starts.index(initial) if initial in starts else 0,
+            tuple(path),
+            len(path),
+        )
 
-    def _take(self, protocol: Protocol, state: State, move: Move, number: int) -> tuple[Step, State]:
+    def _take(
+        self, protocol: Protocol, state: State, move: Move, number: int
+    ) -> tuple[Step, State]:
         """The step that a move names, and the state after it."""
         (action, choice), acts = move, protocol.ir.actions
         choices = self.choices(protocol, acts[action], state) if action < len(acts) else []
         if choice >= len(choices):
-            raise IonianError(f"step {number} of the address does not exist in {protocol.ir.name} at this scope")
+            raise IonianError(
+                f"step {number} of the address does not exist in {protocol.ir.name} at this scope"
+            )
         after = outcome(protocol, state, choices[choice])
         if not isinstance(after, State):
-            raise IonianError(f"step {number} of the address, {choices[choice]}, is not possible under these rules")
+            raise IonianError(
+                f"step {number} of the address, {choices[choice]}, is not possible under these rules"
+            )
         return choices[choice], after

@@ -105,7 +105,11 @@ def own_drawing(protocol: Protocol, state: State) -> str:
     try:
         drawn = source.names["draw"](protocol.frame(state))
     except Exception as error:  # the user's code; the rest of the page still works
-        places = [f"{shown_place(frame.filename, frame.lineno or 0)}: " for frame in traceback.extract_tb(error.__traceback__) if frame.filename == source.file]
+        places = [
+            f"{shown_place(frame.filename, frame.lineno or 0)}: "
+            for frame in traceback.extract_tb(error.__traceback__)
+            if frame.filename == source.file
+        ]
         problem = f"{''.join(places[-1:])}draw(state) raised {type(error).__name__}: {error}"
     else:
         if isinstance(drawn, str):
@@ -124,18 +128,38 @@ class _Painter:
         self.coloured = {t for v in self.own for t in [_order_of(v.value_type)] if t is not None}
 
     def picture(self) -> Picture:
-        messages = [v for v in self.shared if isinstance(v.type, SetType) and isinstance(v.type.of, RecordType)]
-        sent = [show(member) for v in messages for member in sorted(self.state[v.name], key=sort_key)]
+        messages = [
+            v
+            for v in self.shared
+            if isinstance(v.type, SetType) and isinstance(v.type.of, RecordType)
+        ]
+        sent = [
+            show(member) for v in messages for member in sorted(self.state[v.name], key=sort_key)
+        ]
         shared = [self._fact(v, self.state[v.name]) for v in self.shared if v not in messages]
-        history = [self._fact(v, self.state[v.name]) for v in self.protocol.ir.variables if v.kind == "history"]
-        return Picture(tuple(map(self._node, self.lanes.elements)), tuple(shared), tuple(sent), tuple(history))
+        history = [
+            self._fact(v, self.state[v.name])
+            for v in self.protocol.ir.variables
+            if v.kind == "history"
+        ]
+        return Picture(
+            tuple(map(self._node, self.lanes.elements)), tuple(shared), tuple(sent), tuple(history)
+        )
 
     def _node(self, element: Any) -> Node:
         badges: list[Badge] = []
         facts: list[Fact] = []
         logs: list[Log] = []
-        markers = {v.value_type: v for v in sorted(self.own, key=lambda v: "commit" not in v.name)[::-1] if len(v.keys) == 1}
-        used = {markers[v.value_type.index].name for v in self.own if isinstance(v.value_type, SeqType) and v.value_type.index in markers}
+        markers = {
+            v.value_type: v
+            for v in sorted(self.own, key=lambda v: "commit" not in v.name)[::-1]
+            if len(v.keys) == 1
+        }
+        used = {
+            markers[v.value_type.index].name
+            for v in self.own
+            if isinstance(v.value_type, SeqType) and v.value_type.index in markers
+        }
         for variable in self.own:
             if len(variable.keys) > 1:
                 facts += self._of_others(variable, element)
@@ -152,24 +176,42 @@ class _Painter:
 
     def _of_others(self, variable: ir.Variable, element: Any) -> Iterator[Fact]:
         """A map with several keys: the entries of a node as one fact. Those that are empty or zero are left out."""
-        found = {" ".join(map(show, key[1:])): brief(value) for key, value in self.state[variable.name].items() if key[0] == element}
-        if text := ", ".join(f"{key}: {value}" for key, value in found.items() if value not in ("none", "0", "no")):
+        found = {
+            " ".join(map(show, key[1:])): brief(value)
+            for key, value in self.state[variable.name].items()
+            if key[0] == element
+        }
+        if text := ", ".join(
+            f"{key}: {value}" for key, value in found.items() if value not in ("none", "0", "no")
+        ):
             yield Fact(words(variable.name), text, variable.doc)
 
     def _fact(self, variable: ir.Variable, value: Any) -> Fact:
         type_ = variable.value_type
         empty = value is None or (isinstance(type_, SetType) and not value)
         hue = _hue(value) if isinstance(type_, SortType) and type_ in self.coloured else 0
-        return Fact(words(variable.name), brief(value), variable.doc, hue, empty, variable.kind == "volatile" and isinstance(type_, SetType))
+        return Fact(
+            words(variable.name),
+            brief(value),
+            variable.doc,
+            hue,
+            empty,
+            variable.kind == "volatile" and isinstance(type_, SetType),
+        )
 
-    def _log(self, variable: ir.Variable, value: Any, marker: ir.Variable | None, element: Any) -> Log:
+    def _log(
+        self, variable: ir.Variable, value: Any, marker: ir.Variable | None, element: Any
+    ) -> Log:
         covered = int(self.state[marker.name][element]) if marker else 0
         type_ = variable.value_type
         assert isinstance(type_, SeqType)
         # All nodes show their logs from the same position on, unless one is too short for that.
         longest = max(len(log.entries) for _, log in self.state[variable.name].items())
         earlier = max(0, min(longest - _SHOWN_ENTRIES, len(value.entries) - 2))
-        entries = (self._entry(type_.of, position, entry, position <= covered) for position, entry in enumerate(value.entries[earlier:], start=earlier + 1))
+        entries = (
+            self._entry(type_.of, position, entry, position <= covered)
+            for position, entry in enumerate(value.entries[earlier:], start=earlier + 1)
+        )
         note = f"{words(marker.name)} {covered}" if marker else ""
         return Log(words(variable.name), tuple(entries), earlier, note, variable.doc)
 
@@ -178,14 +220,25 @@ class _Painter:
             return Entry(position, (show(entry),), 0, covered)
         parts = [(name, getattr(entry, name), part in self.coloured) for name, part in type_.fields]
         hue = next((_hue(value) for _, value, coloured in parts if coloured), 0)
-        texts = (f"{words(name)} {show(value)}" if coloured else brief(value) for name, value, coloured in parts if value is not None)
+        texts = (
+            f"{words(name)} {show(value)}" if coloured else brief(value)
+            for name, value, coloured in parts
+            if value is not None
+        )
         return Entry(position, tuple(texts), hue, covered)
 
 
 def _order_of(type_: Type) -> SortType | None:
     """The ordered sort that colours the entries of a sequence, such as their term."""
     if isinstance(type_, SeqType) and isinstance(type_.of, RecordType):
-        return next((t for _, t in type_.of.fields if isinstance(t, SortType) and t.ordered and not t.position), None)
+        return next(
+            (
+                t
+                for _, t in type_.of.fields
+                if isinstance(t, SortType) and t.ordered and not t.position
+            ),
+            None,
+        )
     return None
 
 

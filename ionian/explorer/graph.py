@@ -41,30 +41,49 @@ class Box:
     height: int
 
 
-def graph_view(behaviours: Behaviours, address: Address, source: str, target: str) -> dict[str, Any]:
+def graph_view(
+    behaviours: Behaviours, address: Address, source: str, target: str
+) -> dict[str, Any]:
     """The contents of the graph's template. `source` and `target` are the numbers of two states; `target` may be empty."""
     protocol, trace = behaviours.protocol(address), behaviours.trace(address).until(address.at)
     graph, lanes = _neighbourhood(protocol, trace.states[-1]), Lanes(protocol)
     graph.nodes[0]["arrival"] = trace
-    marks = {} if graph.graph["complete"] else _add_ways(protocol, graph, landmarks(protocol, trace.states[-1]))
+    marks = (
+        {}
+        if graph.graph["complete"]
+        else _add_ways(protocol, graph, landmarks(protocol, trace.states[-1]))
+    )
     culprit = _mark_broken(protocol, graph)
     first = read_number("source", source or "0", 0, len(graph) - 1)
     last = read_number("target", target, 0, len(graph) - 1) if target else None
-    way = nx.shortest_path(graph, first, last) if last is not None and nx.has_path(graph, first, last) else []
+    way = (
+        nx.shortest_path(graph, first, last)
+        if last is not None and nx.has_path(graph, first, last)
+        else []
+    )
     if culprit and not target and not first:
         way, last = [*nx.shortest_path(graph, 0, culprit[0]), culprit[1]], culprit[1]
     elif marks and not target and not first:
         last = next(iter(marks.values()))
         way = nx.shortest_path(graph, 0, last)
     boxes = _boxes(graph, lanes, trace.initial, way)
-    captions = {(a, b): readable(lanes.caption(step, graph.nodes[a]["state"], graph.nodes[b]["state"])) for a, b, step in graph.edges(data="step")}
+    captions = {
+        (a, b): readable(lanes.caption(step, graph.nodes[a]["state"], graph.nodes[b]["state"]))
+        for a, b, step in graph.edges(data="step")
+    }
     on_way, approach = list(pairwise(way)), list(pairwise(nx.shortest_path(graph, 0, first)))
-    steps = [*(step for step, _ in trace.steps), *(graph.edges[edge]["step"] for edge in approach + on_way)]
+    steps = [
+        *(step for step, _ in trace.steps),
+        *(graph.edges[edge]["step"] for edge in approach + on_way),
+    ]
     return {
         "address": address,
         "boxes": boxes,
         # The way comes last, so that it lies on top.
-        "arrows": sorted(((a, b) in on_way, graph.edges[a, b]["broken"], _curve(boxes[a], boxes[b]), caption) for (a, b), caption in captions.items()),
+        "arrows": sorted(
+            ((a, b) in on_way, graph.edges[a, b]["broken"], _curve(boxes[a], boxes[b]), caption)
+            for (a, b), caption in captions.items()
+        ),
         "width": max(box.x + box.width for box in boxes) + _GAP,
         "height": max(box.y + box.height for box in boxes) + _LINE,
         "complete": graph.graph["complete"],
@@ -90,7 +109,11 @@ def _neighbourhood(protocol: Protocol, start: State) -> nx.DiGraph[int]:
         for step, after in successors(protocol, state):
             if after not in numbers and len(states) < MOST_STATES:
                 numbers[after] = len(states)
-                graph.add_node(len(states), state=after, arrival=Trace(Origin.of(protocol), state, ((step, after),)))
+                graph.add_node(
+                    len(states),
+                    state=after,
+                    arrival=Trace(Origin.of(protocol), state, ((step, after),)),
+                )
                 states.append(after)
             if after not in numbers:
                 graph.graph["complete"] = False
@@ -100,11 +123,15 @@ def _neighbourhood(protocol: Protocol, start: State) -> nx.DiGraph[int]:
             break
     if not graph.graph["complete"]:
         sizes = accumulate(map(len, nx.bfs_layers(graph, 0)))
-        graph.remove_nodes_from(range(max((size for size in sizes if 1 < size <= _PART), default=_PART), len(graph)))
+        graph.remove_nodes_from(
+            range(max((size for size in sizes if 1 < size <= _PART), default=_PART), len(graph))
+        )
     return graph
 
 
-def _add_ways(protocol: Protocol, graph: nx.DiGraph[int], found: tuple[Landmark, ...]) -> dict[str, int]:
+def _add_ways(
+    protocol: Protocol, graph: nx.DiGraph[int], found: tuple[Landmark, ...]
+) -> dict[str, int]:
     """Add the states on the ways to some witnesses. Returns the number of the state for each."""
     numbers = {state: number for number, state in graph.nodes(data="state")}
     marks = {}
@@ -126,7 +153,11 @@ def _mark_broken(protocol: Protocol, graph: nx.DiGraph[int]) -> tuple[int, int] 
     """Note the properties that are false in each state and after each step. Returns the nearest step that breaks one."""
 
     def broken(state: State, *steps: tuple[Step, State]) -> str:
-        return ", ".join(truth.name for truth in truths_at(protocol, Trace(origin, state, steps)) if truth.explanation)
+        return ", ".join(
+            truth.name
+            for truth in truths_at(protocol, Trace(origin, state, steps))
+            if truth.explanation
+        )
 
     origin = Origin.of(protocol)
     for _, node in graph.nodes(data=True):
@@ -142,10 +173,35 @@ def _boxes(graph: nx.DiGraph[int], lanes: Lanes, initial: State, way: list[int])
     x = _LINE
     for column in nx.bfs_layers(graph, 0):
         labels = {n: _label(lanes, initial, graph.nodes[n]["arrival"]) for n in column}
-        y, width = _LINE, round(min(_LONGEST, max(len(line) for lines in labels.values() for line in lines)) * _LETTER) + 2 * _PADDING
-        for n in sorted(column, key=lambda n: -1 if n in way else fmean([boxes[before].y for before in graph.predecessors(n) if before in boxes] or [0])):
+        y, width = (
+            _LINE,
+            round(
+                min(_LONGEST, max(len(line) for lines in labels.values() for line in lines))
+                * _LETTER
+            )
+            + 2 * _PADDING,
+        )
+        for n in sorted(
+            column,
+            key=lambda n: (
+                -1
+                if n in way
+                else fmean(
+                    [boxes[before].y for before in graph.predecessors(n) if before in boxes] or [0]
+                )
+            ),
+        ):
             node = graph.nodes[n]
-            boxes[n] = Box(n, labels[n], node["broken"], node.get("reaches", ""), x, y, max(width, 2 * _GAP), (len(labels[n]) + 1) * _LINE + _PADDING)
+            boxes[n] = Box(
+                n,
+                labels[n],
+                node["broken"],
+                node.get("reaches", ""),
+                x,
+                y,
+                max(width, 2 * _GAP),
+                (len(labels[n]) + 1) * _LINE + _PADDING,
+            )
             y += boxes[n].height + _PADDING
         x += boxes[column[0]].width + _GAP
     return [boxes[n] for n in graph]
@@ -156,8 +212,14 @@ def _label(lanes: Lanes, initial: State, arrival: Trace) -> tuple[str, ...]:
     state = arrival.states[-1]
     picture = draw_cluster(lanes.protocol, lanes, state)
     cells = [cell or "-" for cell in lanes.cells(initial, state)]
-    lines = [" | ".join(cells)] if len(" | ".join(cells)) <= _LONGEST else [f"{node.name} {cell}" for node, cell in zip(picture.nodes, cells, strict=True)]
-    lines += [f"{fact.label}: {fact.value}" for fact in picture.shared if not fact.empty or not cells]
+    lines = (
+        [" | ".join(cells)]
+        if len(" | ".join(cells)) <= _LONGEST
+        else [f"{node.name} {cell}" for node, cell in zip(picture.nodes, cells, strict=True)]
+    )
+    lines += [
+        f"{fact.label}: {fact.value}" for fact in picture.shared if not fact.empty or not cells
+    ]
     if picture.messages and arrival.steps:
         lines.append(readable(lanes.caption(arrival.steps[-1][0], arrival.states[-2], state)))
     return tuple(filter(None, lines)) or ("-",)
@@ -165,7 +227,10 @@ def _label(lanes: Lanes, initial: State, arrival: Trace) -> tuple[str, ...]:
 
 def _curve(a: Box, b: Box) -> str:
     """The path of an arrow in SVG. Within one column, it bends out to the right."""
-    (x1, out), (x2, into) = ((box.x, -1) if box.x > other.x else (box.x + box.width, 1) for box, other in ((a, b), (b, a)))
+    (x1, out), (x2, into) = (
+        (box.x, -1) if box.x > other.x else (box.x + box.width, 1)
+        for box, other in ((a, b), (b, a))
+    )
     # An arrow back runs a little lower than the arrow forth.
     y1, y2 = (box.y + box.height // 2 + _PADDING * (a.x >= b.x) for box in (a, b))
     return f"M{x1} {y1}C{x1 + out * _GAP // 2} {y1} {x2 + into * _GAP // 2} {y2} {x2} {y2}"

@@ -51,7 +51,9 @@ def history_view(result: Result, line: str) -> dict[str, Any]:
     last = min(len(operations), first + _BEFORE + _AFTER)
     near = operations[first:last]
     # Operations that began earlier and still run belong to the picture.
-    near = [o for o in operations[:first] if o.returned is not None and o.returned >= near[0].invoked] + near
+    near = [
+        o for o in operations[:first] if o.returned is not None and o.returned >= near[0].invoked
+    ] + near
     report = io.StringIO()
     if violation:
         print_violation(Console(file=report, width=1000), result, violation)
@@ -61,11 +63,21 @@ def history_view(result: Result, line: str) -> dict[str, Any]:
         "report": report.getvalue().strip(),
         "key": chosen.key and shown(chosen.key),
         "keys": sorted({shown(o.key): o.line for o in reversed(everything)}.items()),
-        "faults": [(f.text, operations[bisect_left(operations, f.at, hi=len(operations) - 1, key=lambda o: o.invoked)].line) for f in result.history.faults],
+        "faults": [
+            (
+                f.text,
+                operations[
+                    bisect_left(operations, f.at, hi=len(operations) - 1, key=lambda o: o.invoked)
+                ].line,
+            )
+            for f in result.history.faults
+        ],
         "chosen": chosen.line,
         "span": (first + 1, last, len(operations)),
         "earlier": operations[max(0, first - _AFTER)].line if first else None,
-        "later": operations[min(len(operations) - 1, last + _BEFORE)].line if last < len(operations) else None,
+        "later": operations[min(len(operations) - 1, last + _BEFORE)].line
+        if last < len(operations)
+        else None,
         **_drawing(result, near),
     }
 
@@ -73,22 +85,55 @@ def history_view(result: Result, line: str) -> dict[str, Any]:
 def _drawing(result: Result, operations: Sequence[Operation]) -> dict[str, Any]:
     """The lanes with their bars, and the width of the drawing."""
     violation = result.violation
-    order = {_identity(o): f"{place}. " for found in (violation.orders[:1] if violation else ()) for place, o in enumerate(found, start=1)}
-    texts = {_identity(o): _shortened(order.get(_identity(o), "") + readable(str(o))) for o in operations}
+    order = {
+        _identity(o): f"{place}. "
+        for found in (violation.orders[:1] if violation else ())
+        for place, o in enumerate(found, start=1)
+    }
+    texts = {
+        _identity(o): _shortened(order.get(_identity(o), "") + readable(str(o))) for o in operations
+    }
     ends = _ends(operations)
     times = sorted({*(o.invoked for o in operations), *ends.values(), math.inf})
     x: dict[float, int] = {}
     for time in times:
-        room = (x.get(o.invoked, 0) + round(len(texts[_identity(o)]) * _LETTER) + 2 * _TICK for o in operations if ends[_identity(o)] == time)
+        room = (
+            x.get(o.invoked, 0) + round(len(texts[_identity(o)]) * _LETTER) + 2 * _TICK
+            for o in operations
+            if ends[_identity(o)] == time
+        )
         x[time] = max([max(x.values(), default=0) + _TICK, *room])
     lanes: dict[str, list[Bar]] = {}
     for o in sorted(operations, key=lambda o: (len(o.client), o.client)):
-        kind = "misfit" if violation and _identity(o) == _identity(violation.operation) else o.outcome + " reads" * result.model.only_observes(o)
+        kind = (
+            "misfit"
+            if violation and _identity(o) == _identity(violation.operation)
+            else o.outcome + " reads" * result.model.only_observes(o)
+        )
         right = x[ends[_identity(o)]] + (_TICK // 3 if o.returned is not None else -_TICK // 3)
-        lanes.setdefault(f"client {o.client}", []).append(Bar(texts[_identity(o)], f"{readable(str(o))} ({o.place})", kind, x[o.invoked], right, o.line))
-    faults = sorted((f for f in result.history.faults if f.at <= times[-2] and (f.until is None or f.until >= times[0])), key=lambda f: f.at)
+        lanes.setdefault(f"client {o.client}", []).append(
+            Bar(
+                texts[_identity(o)],
+                f"{readable(str(o))} ({o.place})",
+                kind,
+                x[o.invoked],
+                right,
+                o.line,
+            )
+        )
+    faults = sorted(
+        (
+            f
+            for f in result.history.faults
+            if f.at <= times[-2] and (f.until is None or f.until >= times[0])
+        ),
+        key=lambda f: f.at,
+    )
     return {
-        "lanes": [*(("fault", [_fault(fault, times, x)]) for fault in faults[-_MOST_FAULTS:]), *lanes.items()],
+        "lanes": [
+            *(("fault", [_fault(fault, times, x)]) for fault in faults[-_MOST_FAULTS:]),
+            *lanes.items(),
+        ],
         "more_faults": len(faults[:-_MOST_FAULTS]),
         "width": x[math.inf] + _TICK,
     }
@@ -109,7 +154,10 @@ def _ends(operations: Sequence[Operation]) -> dict[tuple[int, float], float]:
 
 
 def _fault(fault: Fault, times: Sequence[float], x: dict[float, int]) -> Bar:
-    left, right = (x[times[bisect_left(times, time)]] for time in (fault.at, math.inf if fault.until is None else fault.until))
+    left, right = (
+        x[times[bisect_left(times, time)]]
+        for time in (fault.at, math.inf if fault.until is None else fault.until)
+    )
     return Bar(fault.text, fault.text, "fault", left - _TICK // 2, right - 1)
 
 

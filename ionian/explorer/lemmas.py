@@ -81,7 +81,10 @@ class Lemmas:
         """Take the steps of a run again with the proof's history variables, until a lemma fails."""
         cluster = self._cluster(protocol)
         starts = cluster.initial_states()
-        state = next((s for s in starts if all(s[name] == value for name, value in trace.initial.items())), None)
+        state = next(
+            (s for s in starts if all(s[name] == value for name, value in trace.initial.items())),
+            None,
+        )
         for at in range(len(trace.steps) + 1):
             if state is None:
                 break
@@ -110,4 +113,7 @@ def _false_in(cluster: Protocol, state: State) -> tuple[FalseLemma, ...]:
     """The false invariants, with those that only follow from others at the end."""
     false = [p for p in cluster.ir.of_kind("invariant") if truth(cluster, p, (state,)) is False]
     false.sort(key=lambda prop: (prop.name in cluster.theorems, not prop.topic))
-    return tuple(FalseLemma(p.name, first_line(p.doc), *where_false(cluster, p.name, (state,))) for p in false)
+    return tuple(
+        FalseLemma(p.name, first_line(p.doc), *where_false(cluster, p.name, (state,)))
+        for p in false
+    )

@@ -55,23 +55,39 @@ class Level:
 
 def _contenders(state: State) -> tuple[set[Node], set[Node]]:
     """In a level with one term: the nodes that stand for election or have won it, and those that can still stand."""
-    standing = {n for n, role in state.role.items() if role == Role.CANDIDATE} | {won.node for won in state.leaders}
+    standing = {n for n, role in state.role.items() if role == Role.CANDIDATE} | {
+        won.node for won in state.leaders
+    }
     return standing, {n for n, term in state.current_term.items() if term == 0}
 
 
 def _no_majority(state: State) -> str:
     standing, free = _contenders(state)
-    possible = (free and len(standing | free) > 1) or any(vote.candidate in standing for vote in state.vote_replies)
-    return "" if possible else "No candidate can get a second vote. Real nodes would try again in term 2; this level has only one term."
+    possible = (free and len(standing | free) > 1) or any(
+        vote.candidate in standing for vote in state.vote_replies
+    )
+    return (
+        ""
+        if possible
+        else "No candidate can get a second vote. Real nodes would try again in term 2; this level has only one term."
+    )
 
 
 def _no_leader(state: State) -> str:
-    return "" if state.role[Node(0)] == Role.LEADER else "A node that restarts is a follower again, and only a leader can commit."
+    return (
+        ""
+        if state.role[Node(0)] == Role.LEADER
+        else "A node that restarts is a follower again, and only a leader can commit."
+    )
 
 
 def _no_rival(state: State) -> str:
     standing, free = _contenders(state)
-    return "" if len(standing | free) > 1 else "You need two candidates. A node can stand for term 1 only before it hears of term 1, and only once."
+    return (
+        ""
+        if len(standing | free) > 1
+        else "You need two candidates. A node can stand for term 1 only before it hears of term 1, and only once."
+    )
 
 
 def _is_overwritten(state: State) -> bool:
@@ -172,7 +188,11 @@ _RAFT = (
         _TWO_TERMS,
         "A vote counts only for the election in which it was cast. So each message carries its term, and nodes ignore those of earlier terms.",
         "ignore stale-term messages",
-        ("n1 stands for election in term 1", "n1 → n2 RequestVote, term 1", "n1 stands for election in term 2"),
+        (
+            "n1 stands for election in term 1",
+            "n1 → n2 RequestVote, term 1",
+            "n1 stands for election in term 2",
+        ),
     ),
     Level(
         "Too soon",

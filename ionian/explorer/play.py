@@ -30,13 +30,19 @@ class Game:
 
     def __init__(self, protocol: Protocol) -> None:
         self.protocol = protocol
-        self.levels = LEVELS.get(protocol.ir.name, ()) if type(protocol).__module__.startswith("spec.") else ()
+        self.levels = (
+            LEVELS.get(protocol.ir.name, ())
+            if type(protocol).__module__.startswith("spec.")
+            else ()
+        )
         self.task = cache(self._task)
 
     def _task(self, number: int) -> Task:
         """A level by its number, from 1 on. Raises IonianError if there is none."""
         if not 1 <= number <= len(self.levels):
-            raise IonianError(f"there is no level {number}; {self.protocol.ir.name} has {len(self.levels)}")
+            raise IonianError(
+                f"there is no level {number}; {self.protocol.ir.name} has {len(self.levels)}"
+            )
         level = self.levels[number - 1]
         protocol = type(self.protocol)(level.scope)
         start = take_captions(Behaviours(protocol), Address.of(protocol), level.start)
@@ -51,6 +57,8 @@ def take_captions(behaviours: Behaviours, address: Address, captions: tuple[str,
         possible, _ = steps_from(protocol, lanes, behaviours.trace(address).states[-1])
         step = next((found for found in possible if found.caption == caption), None)
         if step is None:
-            raise IonianError(f"`{caption}` is not possible after step {address.at}; possible are {', '.join(found.caption for found in possible)}")
+            raise IonianError(
+                f"`{caption}` is not possible after step {address.at}; possible are {', '.join(found.caption for found in possible)}"
+            )
         address = address.take(step.move)
     return address

@@ -35,7 +35,10 @@ class RecordedBehaviours(Behaviours):
         """For each message, the number of recorded states from its first one on."""
         seen: set[Any] = set()
         for number, state in enumerate(recording.trace.states):
-            new = set().union(*(value for _, value in state.items() if isinstance(value, frozenset))) - seen
+            new = (
+                set().union(*(value for _, value in state.items() if isinstance(value, frozenset)))
+                - seen
+            )
             self._age |= dict.fromkeys(new, len(recording.trace.states) - number)
             seen |= new
 
@@ -55,20 +58,33 @@ class RecordedBehaviours(Behaviours):
                 case ir.SetDomain(set=ir.Read(variable=variable, keys=())):
                     only[binder.name] = self._latest(state[variable])
                 case ir.SortDomain(type=SortType(cls=cls)) if protocol.context.sizes[cls] > LISTED:
-                    only[binder.name] = [cls(n) for n in self._numbers(cls, state) if n < protocol.context.sizes[cls] + cls.beyond]
+                    only[binder.name] = [
+                        cls(n)
+                        for n in self._numbers(cls, state)
+                        if n < protocol.context.sizes[cls] + cls.beyond
+                    ]
                 case ir.SubsetDomain(sort=SortType(cls=cls)):
-                    only[binder.name] = [frozenset(), *(frozenset({cls(n)}) for n in range(protocol.context.sizes[cls]))]
+                    only[binder.name] = [
+                        frozenset(),
+                        *(frozenset({cls(n)}) for n in range(protocol.context.sizes[cls])),
+                    ]
         each = round(_CHOICES ** (1 / max(1, len(only))))
         return protocol.choices(act, state, {name: values[:each] for name, values in only.items()})
 
     def _latest(self, messages: frozenset[Any]) -> list[Any]:
         """The latest messages first. Those of the reader's own steps are later than all recorded ones."""
-        return sorted(messages, key=lambda message: (self._age.get(message, 0), sort_key(message)))[:_CHOICES]
+        return sorted(messages, key=lambda message: (self._age.get(message, 0), sort_key(message)))[
+            :_CHOICES
+        ]
 
     def _numbers(self, cls: type, state: State) -> list[int]:
         """Numbers of elements of a sort: the highest in use, the next one, then the others in use."""
-        used = sorted({0, *(n for _, value in state.items() for n in _in_use(cls, value))}, reverse=True)
-        return [used[0], used[0] + 1, *used[1:]] if issubclass(cls, Ordered) else [used[0] + 1, *used]
+        used = sorted(
+            {0, *(n for _, value in state.items() for n in _in_use(cls, value))}, reverse=True
+        )
+        return (
+            [used[0], used[0] + 1, *used[1:]] if issubclass(cls, Ordered) else [used[0] + 1, *used]
+        )
 
 
 def _in_use(cls: type, value: Any) -> Iterator[int]:

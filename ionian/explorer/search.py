@@ -44,7 +44,9 @@ class Search:
     `goal` is the property to break; empty for any. With a `sequel`, the run goes on to its end.
     """
 
-    def __init__(self, protocol: Protocol, address: Address, goal: str = "", sequel: Sequel | None = None) -> None:
+    def __init__(
+        self, protocol: Protocol, address: Address, goal: str = "", sequel: Sequel | None = None
+    ) -> None:
         self.address, self.goal = address, goal
         self.experiment = experiment_for(protocol, address)
         self.began = time.monotonic()
@@ -53,14 +55,22 @@ class Search:
         self._pipe, theirs = _SPAWN.Pipe(duplex=False)
         # A protocol cannot be sent to a process, but it can be built again there.
         origin = replace(Origin.of(protocol), protocol=None)
-        self._process = _SPAWN.Process(target=_search, args=(origin, address, self.experiment, goal, sequel, theirs), daemon=True)
+        self._process = _SPAWN.Process(
+            target=_search,
+            args=(origin, address, self.experiment, goal, sequel, theirs),
+            daemon=True,
+        )
         self._process.start()
         theirs.close()
 
     @property
     def scope(self) -> Scope:
         """The scope of the search."""
-        return self.experiment.scope if self.experiment and not (self.address.at or self.goal) else Scope(**dict(self.address.sizes))
+        return (
+            self.experiment.scope
+            if self.experiment and not (self.address.at or self.goal)
+            else Scope(**dict(self.address.sizes))
+        )
 
     @property
     def seconds(self) -> float:
@@ -77,7 +87,10 @@ class Search:
                 else:
                     self.progress = news
         except (EOFError, ConnectionError):
-            self.ended = Ended(None, "The search has ended without an answer. It may have run out of memory: choose a smaller system.")
+            self.ended = Ended(
+                None,
+                "The search has ended without an answer. It may have run out of memory: choose a smaller system.",
+            )
 
     def cancel(self) -> None:
         """End the process."""
@@ -94,32 +107,64 @@ def experiment_for(protocol: Protocol, address: Address) -> Experiment | None:
     return next((e for e in known if not e.quorums and rule_id(e.rule) == address.without[0]), None)
 
 
-def _search(origin: Origin, address: Address, experiment: Experiment | None, goal: str, sequel: Sequel | None, pipe: Connection) -> None:
+def _search(
+    origin: Origin,
+    address: Address,
+    experiment: Experiment | None,
+    goal: str,
+    sequel: Sequel | None,
+    pipe: Connection,
+) -> None:
     """The process: search, and send figures, then the end."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for the server, which ends this process
+    signal.signal(
+        signal.SIGINT, signal.SIG_IGN
+    )  # Ctrl-C is for the server, which ends this process
     try:
         behaviours = Behaviours(rebuild(origin))
         if experiment is not None and not (address.at or goal):
             protocol = type(behaviours.usual)
-            result = _soon(lambda engine, progress: run_experiment(protocol, experiment, _WORKERS, progress, engine).result, pipe)
+            result = _soon(
+                lambda engine, progress: (
+                    run_experiment(protocol, experiment, _WORKERS, progress, engine).result
+                ),
+                pipe,
+            )
         else:
             result = _from_here(behaviours, address, experiment, goal, pipe)
         if sequel is not None:
             # Messages of a leader that has restarted may still do the harm, with no property left to break.
             start = result.trace or behaviours.trace(address).until(address.at)
-            result = replace(result, trace=play_on(behaviours.protocol(address), start, sequel) or result.trace)
+            result = replace(
+                result, trace=play_on(behaviours.protocol(address), start, sequel) or result.trace
+            )
         pipe.send(_end(behaviours, address, goal, result))
     except IonianError as error:
         pipe.send(Ended(None, str(error)))
 
 
-def _from_here(behaviours: Behaviours, address: Address, experiment: Experiment | None, goal: str, pipe: Connection) -> Result:
+def _from_here(
+    behaviours: Behaviours,
+    address: Address,
+    experiment: Experiment | None,
+    goal: str,
+    pipe: Connection,
+) -> Result:
     """Search from a state: first within the constraints that are known to lead to a violation, then everywhere."""
-    protocol, start = behaviours.protocol(address), behaviours.trace(address).until(address.at) if address.at or address.start else None
+    protocol, start = (
+        behaviours.protocol(address),
+        behaviours.trace(address).until(address.at) if address.at or address.start else None,
+    )
 
     def search(constraints: tuple[str, ...]) -> Result:
         # No symmetry: it would treat as one the nodes that differ in the present state.
-        run = partial(check, protocol, start=start, workers=_WORKERS, constraints=constraints, properties=(goal,) if goal else None)
+        run = partial(
+            check,
+            protocol,
+            start=start,
+            workers=_WORKERS,
+            constraints=constraints,
+            properties=(goal,) if goal else None,
+        )
         return _soon(lambda engine, progress: run(engine=engine, progress=progress), pipe)
 
     known = experiment.constraints if experiment is not None else ()
@@ -164,7 +209,10 @@ def _end(behaviours: Behaviours, address: Address, goal: str, result: Result) ->
         if result.stopped:
             return Ended(None, f"The search has stopped: {result.stopped}.")
         what = "The task cannot be done" if goal else "No safety property can break"
-        return Ended(None, f"{what} from here. The checker has tried all {counted(result.distinct_states, 'state')} that can follow.")
+        return Ended(
+            None,
+            f"{what} from here. The checker has tried all {counted(result.distinct_states, 'state')} that can follow.",
+        )
     found = result.trace
     root = Address(tuple(found.origin.scope.sizes.items()), found.origin.without)
     whole = behaviours.address_of(root, found.initial, (step for step, _ in found.steps))

@@ -44,36 +44,71 @@ _LONGEST_REQUEST = 1 << 16
 
 def application(site: Site, host: str = "127.0.0.1") -> Starlette:
     """The web application with the pages of a site. `host` is the name by which the reader reaches it."""
-    pages = {"": site.state, "/change": site.change, "/search": site.search, "/graph": site.graph, "/run.{kind}": site.save}
+    pages = {
+        "": site.state,
+        "/change": site.change,
+        "/search": site.search,
+        "/graph": site.graph,
+        "/run.{kind}": site.save,
+    }
     # A level of the game has the same pages as the protocol.
     places = (site.home, f"{site.home}/play/{{level:int}}")
-    routes = [Route(f"{place}{page}", answer, methods=["GET", "POST"] if page == "/search" else ["GET"]) for place in places for page, answer in pages.items()]
+    routes = [
+        Route(f"{place}{page}", answer, methods=["GET", "POST"] if page == "/search" else ["GET"])
+        for place in places
+        for page, answer in pages.items()
+    ]
     routes += [Route(f"{site.home}/lemmas", site.all_lemmas)]
     routes += [Route(f"{site.home}/rules", site.all_rules)]
-    routes += [Route("/file/{digest}", site.opened_file), Route("/file/{digest}/run.{kind}", site.save)]
-    routes += [Route(f"{site.home}/play{end}", lambda _: RedirectResponse(f"{site.home}/play/1", 303)) for end in ("", "/")]
+    routes += [
+        Route("/file/{digest}", site.opened_file),
+        Route("/file/{digest}/run.{kind}", site.save),
+    ]
+    routes += [
+        Route(f"{site.home}/play{end}", lambda _: RedirectResponse(f"{site.home}/play/1", 303))
+        for end in ("", "/")
+    ]
     routes += [Route("/", lambda _: site.lead(site.home, Address.of(site.protocol)))]
-    routes += [Route("/open", site.upload, methods=["GET", "POST"]), Route("/{file:path}", site.asset)]
+    routes += [
+        Route("/open", site.upload, methods=["GET", "POST"]),
+        Route("/{file:path}", site.asset),
+    ]
     guarded = Middleware(BaseHTTPMiddleware, dispatch=partial(guard, host))
-    return Starlette(routes=routes, middleware=[guarded], exception_handlers={IonianError: site.refuse, 404: site.lost})
+    return Starlette(
+        routes=routes,
+        middleware=[guarded],
+        exception_handlers={IonianError: site.refuse, 404: site.lost},
+    )
 
 
 def listen(host: str, ports: tuple[int, ...]) -> socket.socket:
     """A socket that listens at the first free one of some ports. With port 0, the system chooses one. Raises IonianError if none works."""
     for port in ports:
         try:
-            listening = socket.create_server((host, port), family=socket.AF_INET6 if ":" in host else socket.AF_INET)
-            listening.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # else a page may wait 40 ms behind its headers
+            listening = socket.create_server(
+                (host, port), family=socket.AF_INET6 if ":" in host else socket.AF_INET
+            )
+            listening.setsockopt(
+                socket.IPPROTO_TCP, socket.TCP_NODELAY, 1
+            )  # else a page may wait 40 ms behind its headers
             return listening
         except OSError as error:
             reason = (error.strerror or "unknown host").partition(" (")[0]
-    raise IonianError(f"cannot listen at {host}, port {ports[0]}: {reason}; choose others with --host and --port")
+    raise IonianError(
+        f"cannot listen at {host}, port {ports[0]}: {reason}; choose others with --host and --port"
+    )
 
 
 def serve(app: Starlette, listening: socket.socket) -> None:
     """Serve until Ctrl-C."""
     config = uvicorn.Config(
-        app, log_level="warning", access_log=False, h11_max_incomplete_event_size=_LONGEST_REQUEST, http="h11", ws="none", timeout_graceful_shutdown=1
+        app,
+        log_level="warning",
+        access_log=False,
+        h11_max_incomplete_event_size=_LONGEST_REQUEST,
+        http="h11",
+        ws="none",
+        timeout_graceful_shutdown=1,
     )
     gc.freeze()  # or a full collection visits all modules, and delays a step
     with suppress(KeyboardInterrupt):
@@ -91,25 +126,40 @@ class Site:
         self.lemmas = Lemmas(protocol)
         self.rule_cards = RuleCards(self.lemmas, self.behaviours)
         self.running: Search | None = None
-        own, report = (importlib.resources.files(package) for package in ("ionian.explorer", "ionian.report"))
+        own, report = (
+            importlib.resources.files(package) for package in ("ionian.explorer", "ionian.report")
+        )
         self.assets = {
             "shared.css": (report.joinpath("style.css"), "text/css"),
             "explorer.css": (own.joinpath("pages/explorer.css"), "text/css"),
             "keys.js": (own.joinpath("pages/keys.js"), "text/javascript"),
         }
         loader = PackageLoader("ionian.explorer", "pages")
-        self.templates = Environment(loader=loader, autoescape=True, undefined=StrictUndefined, trim_blocks=True, lstrip_blocks=True)
+        self.templates = Environment(
+            loader=loader,
+            autoescape=True,
+            undefined=StrictUndefined,
+            trim_blocks=True,
+            lstrip_blocks=True,
+        )
         self.templates.globals["has_lemmas"] = self.lemmas.exist
         self.templates.globals["size_label"] = size_label
         self.templates.globals["has_rules"] = bool(protocol.ir.rules)
         self.templates.filters["prose"] = _prose
         self.templates.filters["place"] = place_of
         # Browsers keep style and script until this changes, so that a step is one request.
-        self.templates.globals["version"] = _digest(b"".join(file.read_bytes() for file, _ in self.assets.values()))
+        self.templates.globals["version"] = _digest(
+            b"".join(file.read_bytes() for file, _ in self.assets.values())
+        )
 
     def page(self, template: str, status: int = 200, **contents: object) -> Response:
         """A template with its contents."""
-        return HTMLResponse(self.templates.get_template(template).render(name=self.protocol.ir.name, levels=self.game.levels, **contents), status)
+        return HTMLResponse(
+            self.templates.get_template(template).render(
+                name=self.protocol.ir.name, levels=self.game.levels, **contents
+            ),
+            status,
+        )
 
     def lead(self, here: str, address: Address) -> Response:
         """Send the browser to a state."""
@@ -135,14 +185,20 @@ class Site:
         here, task, _ = self.place(request)
         address = self.address(request, request.query_params)
         contents = view(self.behaviours, address, task)
-        broken = [truth for truth in (*contents["must_hold"], contents["ends"]) if truth and truth.explanation]
+        broken = [
+            truth
+            for truth in (*contents["must_hold"], contents["ends"])
+            if truth and truth.explanation
+        ]
         contents |= proof_view(self.lemmas, self.behaviours, address, broken)
         return self.page("level.html" if task else "explore.html", here=here, **contents)
 
     async def all_lemmas(self, request: Request) -> Response:
         """The lemmas of the protocol's proof."""
         if not self.lemmas.exist:
-            raise IonianError(f"{self.protocol.ir.name} has no lemmas; docs/prove-a-spec.md shows how to write them")
+            raise IonianError(
+                f"{self.protocol.ir.name} has no lemmas; docs/prove-a-spec.md shows how to write them"
+            )
         return self.page("lemmas.html", **self.lemmas.page)
 
     async def all_rules(self, request: Request) -> Response:
@@ -156,7 +212,13 @@ class Site:
         """The states that follow a state."""
         fields = request.query_params
         address = self.address(request, QueryParams(fields.get("of", "")))
-        return self.page("graph.html", here=self.place(request)[0], **graph_view(self.behaviours, address, fields.get("source", ""), fields.get("target", "")))
+        return self.page(
+            "graph.html",
+            here=self.place(request)[0],
+            **graph_view(
+                self.behaviours, address, fields.get("source", ""), fields.get("target", "")
+            ),
+        )
 
     async def change(self, request: Request) -> Response:
         """Lead to the same steps at another scope or with another rule removed, as far as they are possible there."""
@@ -167,7 +229,9 @@ class Site:
         here, _, usual = self.place(request)
         new = read_address(usual, sizes, sorted(set(old.without) ^ toggled))
         trace = self.behaviours.trace(old).until(old.at)
-        return self.lead(here, self.behaviours.address_of(new, trace.initial, (step for step, _ in trace.steps)))
+        return self.lead(
+            here, self.behaviours.address_of(new, trace.initial, (step for step, _ in trace.steps))
+        )
 
     async def search(self, request: Request) -> Response:
         """Start a search or cancel it (POST), and show how it goes until it ends. There is one search at a time."""
@@ -178,7 +242,9 @@ class Site:
             if "cancel" not in request.query_params:
                 address = self.address(request, request.query_params)
                 self.behaviours.trace(address)  # refuses an address that does not work
-                goal, sequel = (task.level.goal, task.level.sequel) if task and task.rule else ("", None)
+                goal, sequel = (
+                    (task.level.goal, task.level.sequel) if task and task.rule else ("", None)
+                )
                 self.running = Search(self.behaviours.protocol(address), address, goal, sequel)
             return RedirectResponse(request.url.path, 303)
         if self.running is None:
@@ -186,7 +252,9 @@ class Site:
         self.running.update()
         if self.running.ended and self.running.ended.found:
             return self.lead(here, self.running.ended.found)
-        return self.page("search.html", here=here, search=self.running, address=self.running.address)
+        return self.page(
+            "search.html", here=here, search=self.running, address=self.running.address
+        )
 
     async def save(self, request: Request) -> Response:
         """The run up to a state, as a file."""
@@ -199,7 +267,11 @@ class Site:
             text = save_run(run, read_steps(request.query_params, run.end.recorded), kind)
         else:
             return await self.lost(request, None)
-        return Response(text, media_type="application/octet-stream", headers={"content-disposition": f'attachment; filename="run.{kind}"'})
+        return Response(
+            text,
+            media_type="application/octet-stream",
+            headers={"content-disposition": f'attachment; filename="run.{kind}"'},
+        )
 
     def open(self, name: str, data: bytes) -> str:
         """Open a file. Returns the path of its page, which depends only on the contents: others who open the file get the same links."""
@@ -224,14 +296,21 @@ class Site:
     def file_of(self, request: Request) -> tuple[str, Opened]:
         """The name and the contents of the file that a request is about."""
         if request.path_params["digest"] not in self.opened:
-            raise IonianError("this link belongs to a file that is not open here; open the same file, then follow the link again")
+            raise IonianError(
+                "this link belongs to a file that is not open here; open the same file, then follow the link again"
+            )
         return self.opened[request.path_params["digest"]]
 
     async def opened_file(self, request: Request) -> Response:
         """The page of a state in a recorded run, or of a history."""
         (file, found), fields = self.file_of(request), request.query_params
         if isinstance(found, RecordedBehaviours):
-            return self.page("recorded.html", here=request.url.path, file=file, **recorded_view(found, read_steps(fields, found.end.recorded)))
+            return self.page(
+                "recorded.html",
+                here=request.url.path,
+                file=file,
+                **recorded_view(found, read_steps(fields, found.end.recorded)),
+            )
         return self.page("history.html", file=file, **history_view(found, fields.get("line", "")))
 
     async def asset(self, request: Request) -> Response:
@@ -240,7 +319,11 @@ class Site:
         if name not in self.assets:
             return await self.lost(request, None)
         file, kind = self.assets[name]
-        return Response(file.read_text(encoding="utf-8"), media_type=kind, headers={"cache-control": "max-age=86400"})
+        return Response(
+            file.read_text(encoding="utf-8"),
+            media_type=kind,
+            headers={"cache-control": "max-age=86400"},
+        )
 
     async def refuse(self, request: Request, error: Exception) -> Response:
         """Say what is wrong with an address or a file. After a wrong file, the reader can choose another one."""

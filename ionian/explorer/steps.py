@@ -62,13 +62,20 @@ class Impossible:
 
 
 def steps_from(
-    protocol: Protocol, lanes: Lanes, state: State, choices: Callable[[Protocol, ir.Action, State], list[Step]] = Protocol.choices
+    protocol: Protocol,
+    lanes: Lanes,
+    state: State,
+    choices: Callable[[Protocol, ir.Action, State], list[Step]] = Protocol.choices,
 ) -> tuple[list[Possible], list[Impossible]]:
     """All steps from a state, in the order of the spec's actions. Of steps that do the same, only the first."""
     possible: list[Possible] = []
     impossible: list[Impossible] = []
     shown: dict[str, list[State]] = defaultdict(list)
-    with_rules = type(protocol)(protocol.scope, quorums=protocol.quorum_systems) if protocol.without else None
+    with_rules = (
+        type(protocol)(protocol.scope, quorums=protocol.quorum_systems)
+        if protocol.without
+        else None
+    )
     for number, act in enumerate(protocol.ir.actions):
         refused: dict[int | None, dict[Step, NotEnabled]] = defaultdict(dict)
         enabled, by_rule = set(), {}
@@ -90,23 +97,54 @@ def steps_from(
             shown[caption].append(after)
             if after == state:
                 # Only if a condition of the spec is the reason. A message that has done its work needs no mention.
-                impossible += (_explained(protocol, act, reason, f"{caption}: no effect", lane) for reason in false_helpers(protocol, state, step)[:1])
+                impossible += (
+                    _explained(protocol, act, reason, f"{caption}: no effect", lane)
+                    for reason in false_helpers(protocol, state, step)[:1]
+                )
             else:
                 effects = _effects(protocol, state, after, step)
                 allowed = with_rules.attempt(state, step) if with_rules else after
-                rule = "" if allowed == after else "prevent" if allowed in (None, state) else "change"
+                rule = (
+                    "" if allowed == after else "prevent" if allowed in (None, state) else "change"
+                )
                 texts = abridged([text for _, text in effects], _SHOWN_EFFECTS)
-                possible.append(Possible((number, choice), step, caption, lane, _receives(act), effects[0][0] >= _SENDS, tuple(texts), rule))
+                possible.append(
+                    Possible(
+                        (number, choice),
+                        step,
+                        caption,
+                        lane,
+                        _receives(act),
+                        effects[0][0] >= _SENDS,
+                        tuple(texts),
+                        rule,
+                    )
+                )
         for lane in refused.keys() - enabled:
-            impossible.append(_explained(protocol, act, nearest_of(protocol, state, refused[lane]), act.name.replace("_", " "), lane))
+            impossible.append(
+                _explained(
+                    protocol,
+                    act,
+                    nearest_of(protocol, state, refused[lane]),
+                    act.name.replace("_", " "),
+                    lane,
+                )
+            )
         # A rule is worth a mention even if the action is possible with other arguments.
-        impossible += (_explained(protocol, act, refusal(protocol, state, step), str(step), lane) for lane, step in by_rule.items() if lane in enabled)
+        impossible += (
+            _explained(protocol, act, refusal(protocol, state, step), str(step), lane)
+            for lane, step in by_rule.items()
+            if lane in enabled
+        )
     return sorted(_with_distinct_captions(possible), key=lambda found: found.only_sends), impossible
 
 
 def _receives(act: ir.Action) -> bool:
     """Whether an action receives a message: one of its parameters is a member of a set variable."""
-    return any(isinstance(binder.domain, ir.SetDomain) and isinstance(binder.type, RecordType) for binder in act.parameters)
+    return any(
+        isinstance(binder.domain, ir.SetDomain) and isinstance(binder.type, RecordType)
+        for binder in act.parameters
+    )
 
 
 def _with_distinct_captions(steps: list[Possible]) -> list[Possible]:
@@ -115,7 +153,11 @@ def _with_distinct_captions(steps: list[Possible]) -> list[Possible]:
     for step in steps:
         others = [other.step.arguments for other in steps if other.caption == step.caption]
         if len(others) > 1:
-            own = [f"{name} {brief(value)}" for i, (name, value) in enumerate(step.step.arguments) if any(o[i][1] != value for o in others if len(o) > i)]
+            own = [
+                f"{name} {brief(value)}"
+                for i, (name, value) in enumerate(step.step.arguments)
+                if any(o[i][1] != value for o in others if len(o) > i)
+            ]
             step = replace(step, caption=f"{step.caption} ({', '.join(own)})")
         found.append(step)
     return found
@@ -134,24 +176,39 @@ def _effects(protocol: Protocol, before: State, after: State, step: Step) -> lis
         if old == new or variable.kind == "history":
             continue
         if isinstance(variable.type, SetType) and isinstance(variable.type.of, RecordType):
-            ranked += [(_SENDS, f"{verb} {type(message).__name__}") for verb, some in (("sends", new - old), ("removes", old - new)) for message in some]
+            ranked += [
+                (_SENDS, f"{verb} {type(message).__name__}")
+                for verb, some in (("sends", new - old), ("removes", old - new))
+                for message in some
+            ]
             continue
         pairs = old.changes(new) if isinstance(old, Map) else [((), old, new)]
         # An enumeration says by itself what it is about.
         label = [] if isinstance(variable.value_type, EnumType) else [words(variable.name)]
         rank = _KEEPS_BOOKS if len(variable.keys) > 1 else _CHANGES if label else _BECOMES
-        ranked += [(rank, " ".join([*_others(key, acting), *label, _change(value, now)])) for key, value, now in pairs]
-    return sorted(dict.fromkeys(ranked), key=lambda effect: effect[0]) or [(_CHANGES, "only history variables change")]
+        ranked += [
+            (rank, " ".join([*_others(key, acting), *label, _change(value, now)]))
+            for key, value, now in pairs
+        ]
+    return sorted(dict.fromkeys(ranked), key=lambda effect: effect[0]) or [
+        (_CHANGES, "only history variables change")
+    ]
 
 
 def _others(key: object, acting: set[object]) -> list[str]:
     """The keys of an entry that are not the node that takes the step."""
-    return [show(part) for part in (key if isinstance(key, tuple) else (key,)) if part not in acting]
+    return [
+        show(part) for part in (key if isinstance(key, tuple) else (key,)) if part not in acting
+    ]
 
 
 def _change(old: Any, new: Any) -> str:
     """A change of one value. Of a sequence that grows, only the new entries."""
-    if isinstance(old, Seq) and isinstance(new, Seq) and new.entries[: len(old.entries)] == old.entries:
+    if (
+        isinstance(old, Seq)
+        and isinstance(new, Seq)
+        and new.entries[: len(old.entries)] == old.entries
+    ):
         return "+ " + brief(new.entries[len(old.entries) :])
     if isinstance(old, frozenset) and old < new:
         return "+ " + brief(new - old)
@@ -163,10 +220,24 @@ def brief(value: Any) -> str:
     if isinstance(value, Map):
         return ", ".join(f"{show(key)}: {brief(entry)}" for key, entry in value.items())
     if isinstance(value, (frozenset, tuple, Seq, Window)):
-        members = sorted(value, key=sort_key) if isinstance(value, frozenset) else value if isinstance(value, tuple) else value.entries
-        return "…, " * (len(members) > _SHOWN_MEMBERS) + ", ".join(map(brief, members[-_SHOWN_MEMBERS:])) or "none"
+        members = (
+            sorted(value, key=sort_key)
+            if isinstance(value, frozenset)
+            else value
+            if isinstance(value, tuple)
+            else value.entries
+        )
+        return (
+            "…, " * (len(members) > _SHOWN_MEMBERS)
+            + ", ".join(map(brief, members[-_SHOWN_MEMBERS:]))
+            or "none"
+        )
     if is_dataclass(value):
-        parts = [f"{words(f.name)} {text}" for f in fields(value) if (text := brief(getattr(value, f.name))) != "none"]
+        parts = [
+            f"{words(f.name)} {text}"
+            for f in fields(value)
+            if (text := brief(getattr(value, f.name))) != "none"
+        ]
         return f"({'; '.join(parts) or 'empty'})"
     return plain(show(value))
 
@@ -176,10 +247,16 @@ def words(name: str) -> str:
     return name.replace("_", " ")
 
 
-def _explained(protocol: Protocol, act: ir.Action, reason: Refusal, what: str, lane: int | None) -> Impossible:
+def _explained(
+    protocol: Protocol, act: ir.Action, reason: Refusal, what: str, lane: int | None
+) -> Impossible:
     """A refusal in words: the comment that the spec has at the guard, and the values that make the guard false."""
     denied, values = false_values(reason.step, reason)
-    comment = "" if reason.focus is None else " ".join(comment_above(reason.focus.file, reason.focus.node.lineno))
+    comment = (
+        ""
+        if reason.focus is None
+        else " ".join(comment_above(reason.focus.file, reason.focus.node.lineno))
+    )
     if reason.focus is None and "scope" not in dict(reason.values):
         why = f"Needs: {reason.conjunct.replace('self.', '')}."
     elif reason.focus is None:
@@ -187,10 +264,20 @@ def _explained(protocol: Protocol, act: ir.Action, reason: Refusal, what: str, l
         why, values = f"This step would exceed the limits of this page ({sizes}).", []
     else:
         why = comment or (f"It is false that {denied}." if denied else _must(reason.focus))
-    section = re.search(r"\(([^()]*(?:[Ss]ection|Figure)[^()]*)\)", comment) or re.search(r"\(([^()]*(?:[Ss]ection|Figure)[^()]*)\)", act.doc)
+    section = re.search(r"\(([^()]*(?:[Ss]ection|Figure)[^()]*)\)", comment) or re.search(
+        r"\(([^()]*(?:[Ss]ection|Figure)[^()]*)\)", act.doc
+    )
     shown = ", ".join(f"{words(name)} = {plain(value)}" for name, value in values)
     rule = rule_of(reason)
-    return Impossible(what, lane, re.sub(r" \((?:[^()]*(?:[Ss]ection|Figure)[^()]*)\)", "", why), shown, section[1] if section else "", reason.place, rule)
+    return Impossible(
+        what,
+        lane,
+        re.sub(r" \((?:[^()]*(?:[Ss]ection|Figure)[^()]*)\)", "", why),
+        shown,
+        section[1] if section else "",
+        reason.place,
+        rule,
+    )
 
 
 _MUST = {
@@ -206,9 +293,11 @@ _MUST = {
 def _must(focus: Focus) -> str:
     """A false condition without a comment: `self.role[n] == Role.LEADER` is "The role must be leader."."""
     match focus.node:
-        case ast.Compare(left=ast.Subscript(value=ast.Attribute(attr=name)) | ast.Attribute(attr=name), ops=[operator], comparators=[right]) if (
-            type(operator) in _MUST and not focus.is_negated
-        ):
+        case ast.Compare(
+            left=ast.Subscript(value=ast.Attribute(attr=name)) | ast.Attribute(attr=name),
+            ops=[operator],
+            comparators=[right],
+        ) if type(operator) in _MUST and not focus.is_negated:
             return f"The {words(name)} {_MUST[type(operator)]} {plain(show(evaluate(right, focus.names)))}."
         case _:
             return f"Needs: {focus.failure.replace('self.', '')}."
@@ -216,4 +305,6 @@ def _must(focus: Focus) -> str:
 
 def plain(value: str) -> str:
     """A value for people."""
-    return {"None": "none", "{}": "none", "[]": "none", "True": "yes", "False": "no"}.get(value, value)
+    return {"None": "none", "{}": "none", "[]": "none", "True": "yes", "False": "no"}.get(
+        value, value
+    )

@@ -64,11 +64,15 @@ def view(behaviours: Behaviours, address: Address, task: Task | None = None) -> 
         "done": sequel.is_over(whole.states[address.at]) if sequel else reached,
         "sequel": sequel.task if sequel and reached else "",
         "lost": task.level.dead_end(whole.states[address.at]) if task else "",
-        "locked": _locked(behaviours, address, task.rule) if task and task.rule and not address.without else [],
+        "locked": _locked(behaviours, address, task.rule)
+        if task and task.rule and not address.without
+        else [],
     }
 
 
-def proof_view(lemmas: Lemmas, behaviours: Behaviours, address: Address, broken: Sequence[Truth]) -> dict[str, Any]:
+def proof_view(
+    lemmas: Lemmas, behaviours: Behaviours, address: Address, broken: Sequence[Truth]
+) -> dict[str, Any]:
     """What the proof says about broken properties: their lemmas, and the first false lemma."""
     if not broken or not lemmas.exist:
         return {"lemmas_of": {}, "first_false": None}
@@ -88,13 +92,20 @@ def recorded_view(behaviours: RecordedBehaviours, address: Address) -> dict[str,
     return {
         **_cluster(behaviours, address, recording.names, recording.beside()[: address.recorded]),
         "recording": recording,
-        "event": recording.events[address.at - 1] if 0 < address.at <= min(address.recorded, len(recording.events)) else None,
+        "event": recording.events[address.at - 1]
+        if 0 < address.at <= min(address.recorded, len(recording.events))
+        else None,
         "wide_cells": True,
         "end": behaviours.end,
     }
 
 
-def _cluster(behaviours: Behaviours, address: Address, names: Mapping[str, str] | None = None, beside: Sequence[str] = ()) -> dict[str, Any]:
+def _cluster(
+    behaviours: Behaviours,
+    address: Address,
+    names: Mapping[str, str] | None = None,
+    beside: Sequence[str] = (),
+) -> dict[str, Any]:
     """What every page of a state has: the nodes, their steps, and the lanes."""
     protocol, states = behaviours.protocol(address), behaviours.trace(address).states
     lanes, state = Lanes(protocol), states[address.at]
@@ -114,7 +125,10 @@ def _cluster(behaviours: Behaviours, address: Address, names: Mapping[str, str] 
         "row": shown.rows[address.at],
         "caption": readable(shown.rows[address.at].caption),
         "steps": lanes_in_html(shown, _link(address), address.at, beside),
-        "wide_cells": sum(max(map(len, lane)) for lane in zip(*(row.cells for row in shown.rows), strict=True)) > _WIDEST_CELLS,
+        "wide_cells": sum(
+            max(map(len, lane)) for lane in zip(*(row.cells for row in shown.rows), strict=True)
+        )
+        > _WIDEST_CELLS,
         "first": 0,
         "locked": [],
     }
@@ -127,9 +141,15 @@ def _link(address: Address) -> Callable[[int], str]:
 
 def _causes(behaviours: Behaviours, address: Address, name: str) -> str:
     """The steps that break a property. The reader may have gone on after them."""
-    protocol, whole, shown = behaviours.protocol(address), behaviours.trace(address), behaviours.diagram(address.go(address.length))
+    protocol, whole, shown = (
+        behaviours.protocol(address),
+        behaviours.trace(address),
+        behaviours.diagram(address.go(address.length)),
+    )
     last = address.length
-    while last and any(t.name == name and not t.holds for t in truths_at(protocol, whole.until(last - 1))):
+    while last and any(
+        t.name == name and not t.holds for t in truths_at(protocol, whole.until(last - 1))
+    ):
         last -= 1
     return causes_in_html(replace(shown, rows=shown.rows[: last + 1]), _link(address))
 
@@ -137,13 +157,22 @@ def _causes(behaviours: Behaviours, address: Address, name: str) -> str:
 def _locked(behaviours: Behaviours, address: Address, rule: str) -> list[Possible]:
     """The steps that only one rule prevents."""
     protocol = behaviours.protocol(replace(address, without=(rule,)))
-    possible, _ = steps_from(protocol, Lanes(protocol), behaviours.trace(address).states[address.at])
+    possible, _ = steps_from(
+        protocol, Lanes(protocol), behaviours.trace(address).states[address.at]
+    )
     return [step for step in possible if step.removed_rule == "prevent"]
 
 
 def broken_by_loop(protocol: Protocol, trace: Trace) -> str:
     """The first temporal property that is false for an endless run; empty if there is none."""
-    return next((p.name for p in protocol.ir.properties if p.kind in ir.TEMPORAL and violation(protocol, p.name, trace)), "")
+    return next(
+        (
+            p.name
+            for p in protocol.ir.properties
+            if p.kind in ir.TEMPORAL and violation(protocol, p.name, trace)
+        ),
+        "",
+    )
 
 
 def truths_at(protocol: Protocol, trace: Trace) -> Iterator[Truth]:
@@ -152,12 +181,20 @@ def truths_at(protocol: Protocol, trace: Trace) -> Iterator[Truth]:
     before = trace.states[-2] if trace.steps else state
     is_broken = False
     for prop in sorted(protocol.ir.properties, key=lambda prop: bool(prop.topic)):
-        if prop.kind not in ("invariant", "action_property", "witness") or (prop.topic and is_broken):
+        if prop.kind not in ("invariant", "action_property", "witness") or (
+            prop.topic and is_broken
+        ):
             continue
         pair = (before, state) if prop.on_step else (state,)
         with guarded(protocol, f"property `{prop.name}`", state):
-            holds = protocol.holds(prop, *pair) if trace.steps or not prop.on_step else prop.kind != "witness"
+            holds = (
+                protocol.holds(prop, *pair)
+                if trace.steps or not prop.on_step
+                else prop.kind != "witness"
+            )
         reason = None if holds or prop.kind == "witness" else explain(protocol, prop.name, *pair)
         is_broken |= reason is not None
         if reason or not prop.topic:
-            yield Truth(words(prop.name), first_line(prop.doc), prop.kind == "witness", holds, reason)
+            yield Truth(
+                words(prop.name), first_line(prop.doc), prop.kind == "witness", holds, reason
+            )

@@ -25,14 +25,18 @@ def write_graph(proof: Proof, path: Path) -> None:
 
 def _json(graph: Graph) -> str:
     lemmas = [{"lemma": name, **data} for name, data in graph.nodes(data=True)]
-    edges = [{"lemma": name, "needs": other, **data} for name, other, data in graph.edges(data=True)]
+    edges = [
+        {"lemma": name, "needs": other, **data} for name, other, data in graph.edges(data=True)
+    ]
     return json.dumps({"name": graph.name, "lemmas": lemmas, "edges": edges}, indent=1) + "\n"
 
 
 def _dot(graph: Graph) -> str:
     topics: dict[str, list[str]] = {}
     for name, data in graph.nodes(data=True):
-        topics.setdefault(data["topic"], []).append(f"{quoted(name)} [tooltip={quoted(data['doc'])}]")
+        topics.setdefault(data["topic"], []).append(
+            f"{quoted(name)} [tooltip={quoted(data['doc'])}]"
+        )
     clusters = [
         f"subgraph cluster_{number} {{ label={quoted(topic)}; {'; '.join(lemmas)} }}"
         for number, (topic, lemmas) in enumerate(topics.items())

@@ -29,9 +29,18 @@ from spec.language import ir
 def print_bmc(out: Console, result: BmcResult, *, full: bool = False, stats: bool = False) -> None:
     """Print the report of bounded model checking. The options are those of `print_result`."""
     print_origin(out, result.origin)
-    through = f", through states that satisfy {' and '.join(result.bounds.constraints)}" if result.bounds.constraints else ""
+    through = (
+        f", through states that satisfy {' and '.join(result.bounds.constraints)}"
+        if result.bounds.constraints
+        else ""
+    )
     start = f" from {result.bounds.start}" if result.bounds.start else ""
-    put(out, f"Z3 looks for a violation within {counted(result.max_depth, 'step')}{start}{through}.", 0, style="dim")
+    put(
+        out,
+        f"Z3 looks for a violation within {counted(result.max_depth, 'step')}{start}{through}.",
+        0,
+        style="dim",
+    )
     if result.verdict == "holds":
         print_cross_check(out, result.cross_check)
     if stats:
@@ -48,7 +57,11 @@ def _print_depths(out: Console, result: BmcResult) -> None:
     out.print(table)
     put(out, f"{number(result.clauses)} clauses, {duration(result.seconds)} in all", 0)
     if result.ordered_sorts:
-        put(out, f"symmetry: a new element of {' or '.join(result.ordered_sorts)} is always the next unused one", 0)
+        put(
+            out,
+            f"symmetry: a new element of {' or '.join(result.ordered_sorts)} is always the next unused one",
+            0,
+        )
 
 
 def _where(result: BmcResult) -> str:
@@ -69,17 +82,29 @@ def print_induction(out: Console, result: InductionResult, stats: bool = False) 
         table = Table("property", "", box=None, pad_edge=False)
         table.add_column("seconds", justify="right")
         for name, (word, seconds) in result.goals.items():
-            table.add_row(name, Text(word, style="" if word == "inductive" else "bold yellow"), f"{seconds:.2f}")
+            table.add_row(
+                name,
+                Text(word, style="" if word == "inductive" else "bold yellow"),
+                f"{seconds:.2f}",
+            )
         out.print()
         out.print(table)
     out.print()
     for word in ("inductive", "not inductive"):
         names = [name for name, (found, _) in result.goals.items() if found == word]
-        if names and result.verdict != "holds" and (result.cross_check is None or result.trace is None):
+        if (
+            names
+            and result.verdict != "holds"
+            and (result.cross_check is None or result.trace is None)
+        ):
             put(out, f"{word}: {', '.join(names)}", 0)
     if result.counterexample is not None and result.verdict != "violated":
         out.print()
-        print_counterexample_to_induction(out, None if result.origin.protocol is None else result.origin.protocol.ir, result.counterexample)
+        print_counterexample_to_induction(
+            out,
+            None if result.origin.protocol is None else result.origin.protocol.ir,
+            result.counterexample,
+        )
         out.print()
     if result.trace is not None and result.explanation is not None:
         print_counterexample(out, result.trace, result.explanation)
@@ -88,7 +113,11 @@ def print_induction(out: Console, result: InductionResult, stats: bool = False) 
 
 
 def _how(result: InductionResult) -> str:
-    few = f" with at most {result.slots} members in {' and in '.join(result.bounded)}" if result.bounded else ""
+    few = (
+        f" with at most {result.slots} members in {' and in '.join(result.bounded)}"
+        if result.bounded
+        else ""
+    )
     if result.k == 1:
         return f"every step from every state{few} that satisfies all invariants"
     return f"every {result.k} steps through different states{few} that satisfy all invariants"
@@ -105,23 +134,52 @@ def print_counterexample_to_induction(
 
     Variables that neither the steps nor the property read come last.
     """
-    out.print(Text("Counterexample to induction" + (": a step from some state, perhaps not a reachable one" if found.steps else "")))
-    print_steps(out, start, found.steps, found.states, None if protocol is None else _variables_that_matter(protocol, found))
+    out.print(
+        Text(
+            "Counterexample to induction"
+            + (": a step from some state, perhaps not a reachable one" if found.steps else "")
+        )
+    )
+    print_steps(
+        out,
+        start,
+        found.steps,
+        found.states,
+        None if protocol is None else _variables_that_matter(protocol, found),
+    )
     out.print()
     if found.explanation is not None:
         put(out, f"{word} {found.goal}:", 0, style="bold yellow")
         print_explanation(out, found.explanation)
     elif found.images:
-        what = f"No step of the abstract protocol ({found.goal}) does this" if found.steps else f"The abstract protocol ({found.goal}) does not start like this"
+        what = (
+            f"No step of the abstract protocol ({found.goal}) does this"
+            if found.steps
+            else f"The abstract protocol ({found.goal}) does not start like this"
+        )
         put(out, f"{what}:", 0, style="bold yellow")
         print_change(out, *found.images)
     else:
-        put(out, "This step evaluates an undefined expression:" if found.without_value else f"{word} {found.goal}", 0, style="bold yellow")
+        put(
+            out,
+            "This step evaluates an undefined expression:"
+            if found.without_value
+            else f"{word} {found.goal}",
+            0,
+            style="bold yellow",
+        )
         if found.without_value:
             put(out, found.without_value, 2)
     if found.reachable:
-        words = {"reachable": "State 0 is reachable", "not reachable": "State 0 is not reachable at this scope, so this is not a violation"}
-        put(out, f"{words.get(found.reachable, 'It is not known whether state 0 is reachable')} ({found.searched}).", 0)
+        words = {
+            "reachable": "State 0 is reachable",
+            "not reachable": "State 0 is not reachable at this scope, so this is not a violation",
+        }
+        put(
+            out,
+            f"{words.get(found.reachable, 'It is not known whether state 0 is reachable')} ({found.searched}).",
+            0,
+        )
 
 
 def _variables_that_matter(protocol: ir.ProtocolIR, found: Counterexample) -> set[str] | None:
@@ -130,8 +188,15 @@ def _variables_that_matter(protocol: ir.ProtocolIR, found: Counterexample) -> se
     if goal is None:
         return None
     actions = [protocol.action(step.action) for step in found.steps]
-    parts = ir.walk_all((goal.body, *(part for act in actions for part in (*act.parameters, *act.body))))
-    changed = {name for before, after in itertools.pairwise(found.states) for name, value in before.items() if after[name] != value}
+    parts = ir.walk_all(
+        (goal.body, *(part for act in actions for part in (*act.parameters, *act.body)))
+    )
+    changed = {
+        name
+        for before, after in itertools.pairwise(found.states)
+        for name, value in before.items()
+        if after[name] != value
+    }
     return changed | {item.variable for item in parts if isinstance(item, ir.Read)}
 
 

@@ -42,7 +42,9 @@ _MANY = 10**8
 
 def console(file: IO[str] | None = None, *, stderr: bool = False) -> Console:
     """A console that prints texts unchanged. Without a terminal, it has 80 columns."""
-    return TextConsole(file=file, stderr=stderr, highlight=False, markup=False, emoji=False, soft_wrap=False)
+    return TextConsole(
+        file=file, stderr=stderr, highlight=False, markup=False, emoji=False, soft_wrap=False
+    )
 
 
 def live_progress(
@@ -60,7 +62,11 @@ def progress_line(now: Progress) -> Text:
         f"frontier {number(now.frontier)}  {now.seconds:.0f} s"
         + (f"  memory {in_bytes(now.memory)}" if now.memory else "")
         + (f"  busiest action {now.busiest_action}" if now.busiest_action else "")
-        + (f"\nexpecting {_costs(now.expected, now.seconds / now.distinct_states, now.cover)}" if now.expected else ""),
+        + (
+            f"\nexpecting {_costs(now.expected, now.seconds / now.distinct_states, now.cover)}"
+            if now.expected
+            else ""
+        ),
         style="dim",
     )
 
@@ -98,7 +104,14 @@ def _range(expected: tuple[int, int]) -> str:
 def put(out: Console, text: str, indent: int, *, first: int | None = None, style: str = "") -> None:
     """Print an indented text. It is wrapped at the console's width, and the lines after the first are indented further."""
     start = " " * (indent if first is None else first)
-    wrapped = textwrap.wrap(text, out.width, initial_indent=start, subsequent_indent=" " * (indent + 2), break_on_hyphens=False, drop_whitespace=True)
+    wrapped = textwrap.wrap(
+        text,
+        out.width,
+        initial_indent=start,
+        subsequent_indent=" " * (indent + 2),
+        break_on_hyphens=False,
+        drop_whitespace=True,
+    )
     for line in wrapped or [""]:
         out.print(Text(line, style=style), soft_wrap=True)
 
@@ -156,7 +169,13 @@ def print_origin(out: Console, origin: Origin) -> None:
 
 def _print_command(out: Console, command: str, style: str) -> None:
     """Print a command so that it can be copied: a long one continues after a backslash."""
-    lines = textwrap.wrap(command, out.width - 2, subsequent_indent="  ", break_on_hyphens=False, break_long_words=False)
+    lines = textwrap.wrap(
+        command,
+        out.width - 2,
+        subsequent_indent="  ",
+        break_on_hyphens=False,
+        break_long_words=False,
+    )
     out.print(Text(" \\\n".join(lines), style=style), soft_wrap=True)
 
 
@@ -170,23 +189,39 @@ def _searched(result: Result) -> str:
     elif bounds.start:
         found.append(f"from {bounds.start}")
     if result.scope_ends:
-        found.append(f"{number(result.scope_ends)} of them {'end' if result.scope_ends > 1 else 'ends'} only because of the scope")
+        found.append(
+            f"{number(result.scope_ends)} of them {'end' if result.scope_ends > 1 else 'ends'} only because of the scope"
+        )
     if result.endless_ends:
-        found.append(f"{counted(result.endless_ends, 'endless run')} not judged, because the scope ends {'it' if result.endless_ends == 1 else 'them'}")
+        found.append(
+            f"{counted(result.endless_ends, 'endless run')} not judged, because the scope ends {'it' if result.endless_ends == 1 else 'them'}"
+        )
     if bounds.max_depth is not None:
         found.append(f"at most {bounds.max_depth} steps deep")
     if bounds.actions:
         found.append(f"only {len(bounds.actions)} of the actions")
     if bounds.constraints:
         few = len(bounds.constraints) == 1
-        found.append(f"only through states that satisfy {bounds.constraints[0] if few else f'{len(bounds.constraints)} constraints (--stats explains them)'}")
+        found.append(
+            f"only through states that satisfy {bounds.constraints[0] if few else f'{len(bounds.constraints)} constraints (--stats explains them)'}"
+        )
     if result.collision_chance > _LIKELY:
-        wider_prints = " (--save DIR uses wider fingerprints)" if result.distinct_states > _MANY and result.fingerprint_bits == 64 else ""
-        found.append(f"probability of a fingerprint collision {result.collision_chance:.1g}{wider_prints}")
+        wider_prints = (
+            " (--save DIR uses wider fingerprints)"
+            if result.distinct_states > _MANY and result.fingerprint_bits == 64
+            else ""
+        )
+        found.append(
+            f"probability of a fingerprint collision {result.collision_chance:.1g}{wider_prints}"
+        )
     if result.trace is not None:
         # The search needs fewer states with one value, but a run is clearer with a value for each request.
         wider = result.trace.origin.scope.sizes
-        found += [f"the run is shown with {counted(wider[name], name)}" for name, size in result.origin.scope.sizes.items() if wider[name] != size]
+        found += [
+            f"the run is shown with {counted(wider[name], name)}"
+            for name, size in result.origin.scope.sizes.items()
+            if wider[name] != size
+        ]
     return ", ".join([*found, duration(result.compile_seconds + result.seconds)])
 
 
@@ -235,17 +270,28 @@ def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:
         print_lanes(out, diagram(trace.origin.protocol, trace))
 
 
-def print_steps(out: Console, start: str, steps: Sequence[Step], states: Sequence[State], matters: Collection[str] | None = None) -> None:
+def print_steps(
+    out: Console,
+    start: str,
+    steps: Sequence[Step],
+    states: Sequence[State],
+    matters: Collection[str] | None = None,
+) -> None:
     """Print the first state, then each step with its changes. If the last step has no value, there is no state after it.
 
     `matters` names the variables of the first state that are shown first; the others follow, marked. None for no such order.
     """
     out.print(Text(f"   0  {start}", style="bold"))
     others = [name for name, _ in states[0].items() if matters is not None and name not in matters]
-    for heading, names in (("", [name for name, _ in states[0].items() if name not in others]), ("not read by this step or property:", others)):
+    for heading, names in (
+        ("", [name for name, _ in states[0].items() if name not in others]),
+        ("not read by this step or property:", others),
+    ):
         if heading and names:
             put(out, heading, 6, style="dim")
-        for line in repr(State(tuple(names), tuple(states[0][name] for name in names))).splitlines():
+        for line in repr(
+            State(tuple(names), tuple(states[0][name] for name in names))
+        ).splitlines():
             put(out, line, 8, style="dim" if heading else "")
     for position, step in enumerate(steps, start=1):
         put(out, f"{position:>4}  {step}", 6, first=0, style="bold")
@@ -254,7 +300,9 @@ def print_steps(out: Console, start: str, steps: Sequence[Step], states: Sequenc
                 put(out, line, 8)
 
 
-def print_counterexample(out: Console, trace: Trace, explanation: Explanation, *, full: bool = False) -> None:
+def print_counterexample(
+    out: Console, trace: Trace, explanation: Explanation, *, full: bool = False
+) -> None:
     """Print a behaviour, then the violated property, the conjunct that fails, and its values."""
     print_trace(out, trace, full=full)
     out.print()
@@ -281,13 +329,20 @@ def print_explanation(out: Console, found: Explanation) -> None:
 def _difference(found: Explanation) -> str:
     """For two records that should be equal and are so in part: what differs. In a small scope, two writes often carry the same value."""
     values = dict(found.values)
-    sides = [re.fullmatch(r"(\w+)\(([^()]*)\)", values.get(side, "")) for side in found.conjunct.split(" == ")]
+    sides = [
+        re.fullmatch(r"(\w+)\(([^()]*)\)", values.get(side, ""))
+        for side in found.conjunct.split(" == ")
+    ]
     if len(sides) != 2 or sides[0] is None or sides[1] is None or sides[0][1] != sides[1][1]:
         return ""
     one, other = (side[2].split(", ") for side in sides if side)
     same = [field for field in one if field in other]
     different = [field.partition("=")[0] for field in one if field not in other]
-    return f"Not the same {sides[0][1]}: {', '.join(different)} differs. In this small scope, both have {', '.join(same)}." if same else ""
+    return (
+        f"Not the same {sides[0][1]}: {', '.join(different)} differs. In this small scope, both have {', '.join(same)}."
+        if same
+        else ""
+    )
 
 
 def _print_coverage(out: Console, result: Figures) -> None:
@@ -300,7 +355,9 @@ def _print_coverage(out: Console, result: Figures) -> None:
         table.add_row(Text(name), number(count.evaluated), number(count.enabled), number(count.new))
     out.print()
     out.print(table)
-    if reached := [f"{name} (depth {depth})" for name, depth in result.witnesses.items() if depth is not None]:
+    if reached := [
+        f"{name} (depth {depth})" for name, depth in result.witnesses.items() if depth is not None
+    ]:
         put(out, f"witnesses reached: {', '.join(reached)}", 0)
 
 
@@ -309,14 +366,28 @@ def _print_constraints(out: Console, result: Result) -> None:
     if result.origin.protocol is not None:
         for constraint in result.origin.protocol.ir.of_kind("constraint"):
             if constraint.name in result.bounds.constraints:
-                put(out, f"constraint {constraint.name}: {first_line(constraint.doc) or 'not documented'}", 0)
+                put(
+                    out,
+                    f"constraint {constraint.name}: {first_line(constraint.doc) or 'not documented'}",
+                    0,
+                )
 
 
 def _figures(result: Result) -> str:
-    compiled = f"compiling {duration(result.compile_seconds)}, " if result.engine == "native" else ""
-    rate = f" ({number(round(result.distinct_states / result.seconds))} states/s)" if result.seconds >= 0.01 else ""
+    compiled = (
+        f"compiling {duration(result.compile_seconds)}, " if result.engine == "native" else ""
+    )
+    rate = (
+        f" ({number(round(result.distinct_states / result.seconds))} states/s)"
+        if result.seconds >= 0.01
+        else ""
+    )
     chance = result.collision_chance
-    collision = "states compared in full" if chance == 0 else f"probability of a fingerprint collision: {chance:.1e}"
+    collision = (
+        "states compared in full"
+        if chance == 0
+        else f"probability of a fingerprint collision: {chance:.1e}"
+    )
     return (
         f"{number(result.distinct_states)} distinct states, {number(result.generated_states)} generated, depth {result.depth}; "
         f"{compiled}exploring {duration(result.seconds)}{rate}, memory {in_bytes(result.memory)}; {collision}"
@@ -328,30 +399,56 @@ def _where(result: Result) -> str:
     if result.trace is not None and result.trace.loop is not None:
         return f"{result.property}: after {counted(result.trace.loop, 'step')}, {for_ever(result.trace.loop, len(result.trace.steps))}"
     if result.trace is not None:
-        return f"{result.property} after {counted(len(result.trace.steps), 'step')}{_shortest(result)}"
-    own = [name for name in result.properties if name not in (TYPE_INVARIANT, DEADLOCK, *result.temporal)]
+        return (
+            f"{result.property} after {counted(len(result.trace.steps), 'step')}{_shortest(result)}"
+        )
+    own = [
+        name
+        for name in result.properties
+        if name not in (TYPE_INVARIANT, DEADLOCK, *result.temporal)
+    ]
     states = "state within the bounds above" if result.bounds else "reachable state of this scope"
     groups = ((own, states), (result.temporal, "fair run"))
-    checked = ", and ".join(f"{counted(len(names), 'property', 'properties')}, in every {where}" for names, where in groups if names)
+    checked = ", and ".join(
+        f"{counted(len(names), 'property', 'properties')}, in every {where}"
+        for names, where in groups
+        if names
+    )
     if not checked:
-        checked = f"no deadlock in any {states}" if result.properties == (DEADLOCK,) else "no error was found, but the spec has no property to check"
+        checked = (
+            f"no deadlock in any {states}"
+            if result.properties == (DEADLOCK,)
+            else "no error was found, but the spec has no property to check"
+        )
     return checked
 
 
 def _shortest(result: Result) -> str:
     """Whether a shorter counterexample may exist."""
     protocol = result.origin.protocol
-    if result.eager and protocol and Ladder.of(type(protocol)).unreduced_scope(protocol.scope) == protocol.scope:
+    if (
+        result.eager
+        and protocol
+        and Ladder.of(type(protocol)).unreduced_scope(protocol.scope) == protocol.scope
+    ):
         return "; --no-eager finds the shortest run"
     if result.eager or result.bounds.constraints or result.bounds.actions:
         return "; a shorter run may exist"
     # A limit of the depth does not matter: the search is breadth-first.
-    return f", the fewest from {result.bounds.start}" if result.bounds.start else ", the fewest possible"
+    return (
+        f", the fewest from {result.bounds.start}"
+        if result.bounds.start
+        else ", the fewest possible"
+    )
 
 
 def print_images(out: Console, abstract: str, trace: Trace, images: tuple[State, ...]) -> None:
     """Print the last step of a trace (or its initial state) as seen in the abstract protocol, which does not allow it."""
-    what = f"No step of {abstract} does what step {len(trace.steps)} does to its state" if images[1:] else f"{abstract} does not start in this state"
+    what = (
+        f"No step of {abstract} does what step {len(trace.steps)} does to its state"
+        if images[1:]
+        else f"{abstract} does not start in this state"
+    )
     put(out, f"{what}:", 0, style="bold")
     print_change(out, *images)
 
@@ -365,7 +462,9 @@ def print_change(out: Console, before: State, after: State | None = None) -> Non
 def print_refinement(out: Console, result: RefinementResult, *, full: bool, stats: bool) -> None:
     """Print the report: what was compared, the counterexample with its last step in the abstract protocol, and the verdict."""
     print_origin(out, result.origin)
-    depth = "" if result.bounds.max_depth is None else f", at most {result.bounds.max_depth} steps deep"
+    depth = (
+        "" if result.bounds.max_depth is None else f", at most {result.bounds.max_depth} steps deep"
+    )
     compared = f"{counted(result.transitions, 'step')} compared with {result.abstract}"
     put(out, f"{_states(result)}, {compared}, {duration(result.seconds)}{depth}", 0, style="dim")
     print_warnings(out, result)
@@ -389,11 +488,18 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
     print_judgement(out, result, found, "; but ")
 
 
-def print_simulation(out: Console, result: Simulation, *, full: bool = False, stats: bool = False) -> None:
+def print_simulation(
+    out: Console, result: Simulation, *, full: bool = False, stats: bool = False
+) -> None:
     """Print the report of random walks. The options are those of `print_result`."""
     print_origin(out, result.origin)
     walked = f"{counted(result.walks, 'walk')}, {counted(result.steps, 'step')}, {counted(result.distinct_states, 'state')}"
-    put(out, f"{walked}, seed {result.seed}, {duration(result.compile_seconds + result.seconds)}", 0, style="dim")
+    put(
+        out,
+        f"{walked}, seed {result.seed}, {duration(result.compile_seconds + result.seconds)}",
+        0,
+        style="dim",
+    )
     print_warnings(out, result)
     if stats:
         _print_audit(out, result)
@@ -420,7 +526,9 @@ def print_next(out: Console, text: str) -> None:
 def verdict_line(verdict: str, where: str) -> Text:
     """The last line of a report."""
     colour = "red" if verdict == "not_proved" else _COLOURS[EXIT_STATUS[verdict]]
-    return Text(verdict.replace("_", " ").upper(), style=f"bold {colour}") + Text(f"  {where}", style="not bold default")
+    return Text(verdict.replace("_", " ").upper(), style=f"bold {colour}") + Text(
+        f"  {where}", style="not bold default"
+    )
 
 
 def print_verdict_on_file(out: Console, verdict: str, where: str) -> None:

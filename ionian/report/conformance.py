@@ -37,22 +37,49 @@ _FRAMES = 3
 def text(failure: Failure) -> str:
     """The whole report of a failing run, as text."""
     file = io.StringIO()
-    print_failure(Console(file=file, width=120, highlight=False, markup=False, emoji=False), failure, full=True)
+    print_failure(
+        Console(file=file, width=120, highlight=False, markup=False, emoji=False),
+        failure,
+        full=True,
+    )
     return file.getvalue()
 
 
 def recording_of(failure: Failure, subject: str) -> Recording:
     """A failing run beside the steps of its spec."""
-    error, trace, effects = failure.error, failure.play.behaviour(SHOWN_STEPS), failure.play.effects()
+    error, trace, effects = (
+        failure.error,
+        failure.play.behaviour(SHOWN_STEPS),
+        failure.play.effects(),
+    )
     events = list(_events(effects, set(trace.lines)))
     if isinstance(error, RefinementViolation):
-        event = next((event for event, effect in zip(events, effects, strict=True) if effect.number >= error.number), events[-1])
+        event = next(
+            (
+                event
+                for event, effect in zip(events, effects, strict=True)
+                if effect.number >= error.number
+            ),
+            events[-1],
+        )
         values = tuple(dict.fromkeys(difference.columns() for difference in error.differences))
-        end = Divergence(event, f"{capitalized(reason_of(error))}.", error.reason.rule if error.reason else "", values)
+        end = Divergence(
+            event,
+            f"{capitalized(reason_of(error))}.",
+            error.reason.rule if error.reason else "",
+            values,
+        )
     else:
         end = Divergence(events[-1], f"{type(error).__name__}: {name_nodes(str(error))}")
     names = {f"a{n}": f"n{n}" for n in range(1, failure.play.nodes + 1)}
-    return Recording("DIVERGES", subject, trace, tuple(events[line - 1] for line in trace.lines), names, renamed(end, names))
+    return Recording(
+        "DIVERGES",
+        subject,
+        trace,
+        tuple(events[line - 1] for line in trace.lines),
+        names,
+        renamed(end, names),
+    )
 
 
 def _events(effects: Sequence[Effect], with_steps: set[int]) -> Iterator[Event]:
@@ -61,19 +88,29 @@ def _events(effects: Sequence[Effect], with_steps: set[int]) -> Iterator[Event]:
     for line, effect in enumerate(effects, start=1):
         texts = earlier.setdefault(effect.event.host if effect.event else None, [])
         summary = "; ".join(dict.fromkeys([*texts[1 - _FEWEST_EVENTS :], str(effect)]))
-        yield Event(f"event {line}", summary, "  # ".join(filter(None, (as_call(effect.move), effect.comment()))))
+        yield Event(
+            f"event {line}",
+            summary,
+            "  # ".join(filter(None, (as_call(effect.move), effect.comment()))),
+        )
         if line in with_steps:
             texts.clear()
         elif not effect.is_minor():
             texts.append(str(effect))
 
 
-def print_failure(out: Console, failure: Failure, *, full: bool = False, most_events: int = _MOST_EVENTS) -> None:
+def print_failure(
+    out: Console, failure: Failure, *, full: bool = False, most_events: int = _MOST_EVENTS
+) -> None:
     """Print a failing run: its last events, the error after them, and the reason. `full` prints the whole run as Python, and all differences."""
     error = failure.error
     if failure.duty is not None:
         code = failure.duty.__code__
-        put(out, f"A scripted run, at {shown_place(code.co_filename, code.co_firstlineno)}: {failure.duty.__doc__}", 0)
+        put(
+            out,
+            f"A scripted run, at {shown_place(code.co_filename, code.co_firstlineno)}: {failure.duty.__doc__}",
+            0,
+        )
     if full:
         _print_code(out, failure)
     elif failure.play.moves:
@@ -107,11 +144,25 @@ def _print_events(out: Console, failure: Failure, most: int) -> None:
     effects = failure.play.effects()
     if isinstance(failure.error, RefinementViolation):
         effects = [effect for effect in effects if effect.number <= failure.error.number]
-    notable = [effect for effect in effects if effect is effects[-1] or not effect.is_minor() or (failure.minimal and effect.move[0] == "lose")]
+    notable = [
+        effect
+        for effect in effects
+        if effect is effects[-1]
+        or not effect.is_minor()
+        or (failure.minimal and effect.move[0] == "lose")
+    ]
     groups = [list(same) for _, same in groupby(notable, key=str)]
-    room, shown, events = min(most, max(_FEWEST_EVENTS, SCREEN - _FRAME - _evidence_lines(failure.error, out.width))), list[str](), 0
+    room, shown, events = (
+        min(most, max(_FEWEST_EVENTS, SCREEN - _FRAME - _evidence_lines(failure.error, out.width))),
+        list[str](),
+        0,
+    )
     play = failure.play
-    settings = [item for item in play.settings.items() if item[0] not in (*play.make.brisk, *play.make.needed)]
+    settings = [
+        item
+        for item in play.settings.items()
+        if item[0] not in (*play.make.brisk, *play.make.needed)
+    ]
     limits = [move[1:] for move in play.moves if move[0] == "limit"]
     unusual = [describe_setting(name, value) for name, value in (*settings, *limits)]
     while groups and room > bool(unusual):
@@ -120,9 +171,17 @@ def _print_events(out: Console, failure: Failure, most: int) -> None:
         shown.append(f"{same[0]}{f', {len(same)} times' if len(same) > 1 else ''}")
         room -= 1 + len(shown[-1]) // (out.width - 4)
     length = len(failure.play.moves)
-    whole = f"shortened from {number(failure.length)} events to {number(length)}" if length < failure.length else counted(length, "event")
+    whole = (
+        f"shortened from {number(failure.length)} events to {number(length)}"
+        if length < failure.length
+        else counted(length, "event")
+    )
     whole += " (fewer may do)" if failure.duty is None and not failure.minimal else ""
-    part = f", of which {number(events)} {'is' if events == 1 else 'are'} shown" if events < length else ""
+    part = (
+        f", of which {number(events)} {'is' if events == 1 else 'are'} shown"
+        if events < length
+        else ""
+    )
     put(out, f"The run, {whole}{part}:", 0, style="bold")
     if unusual:
         put(out, f"with {', '.join(unusual)}", 2)
@@ -150,10 +209,22 @@ def _print_error(out: Console, error: Exception) -> None:
     """Print the exception that the implementation raised, and its place."""
     rejected = isinstance(error, (paxos.MessageError, raft.MessageError))
     if not rejected:
-        frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not shown_place(frame.filename, 0).startswith("conformance/")]
+        frames = [
+            frame
+            for frame in traceback.extract_tb(error.__traceback__)
+            if not shown_place(frame.filename, 0).startswith("conformance/")
+        ]
         for frame in frames[-_FRAMES:]:
-            put(out, f"{shown_place(frame.filename, frame.lineno or 0)}, in {frame.name}: {frame.line}", 2)
-    head = "A node rejected a message that no correct node sends" if rejected else f"The implementation raised {type(error).__name__}"
+            put(
+                out,
+                f"{shown_place(frame.filename, frame.lineno or 0)}, in {frame.name}: {frame.line}",
+                2,
+            )
+    head = (
+        "A node rejected a message that no correct node sends"
+        if rejected
+        else f"The implementation raised {type(error).__name__}"
+    )
     put(out, f"{head}: {name_nodes(str(error))}", 0, style="bold")
 
 
@@ -194,21 +265,49 @@ def _print_rule(out: Console, d: RefinementViolation) -> None:
 
 def _print_state(out: Console, failure: Failure, d: RefinementViolation) -> None:
     """Print all that the checker knows about the event. Events have the numbers of the run's lines."""
-    lines = {effect.number: line for line, effect in enumerate(failure.play.effects(), 1) if effect.event is not None}
-    put(out, f"Event {lines.get(d.number, d.number)} of {len(failure.play.moves)}: {name_nodes(d.event)}", 0, style="bold")
+    lines = {
+        effect.number: line
+        for line, effect in enumerate(failure.play.effects(), 1)
+        if effect.event is not None
+    }
+    put(
+        out,
+        f"Event {lines.get(d.number, d.number)} of {len(failure.play.moves)}: {name_nodes(d.event)}",
+        0,
+        style="bold",
+    )
     _section(
         out,
         "Earlier events that this disk write makes visible:",
-        [re.sub(r"(?<=^event )\d+", lambda found: str(lines.get(int(found[0]), found[0])), line) for line in d.since],
+        [
+            re.sub(r"(?<=^event )\d+", lambda found: str(lines.get(int(found[0]), found[0])), line)
+            for line in d.since
+        ],
     )
-    _section(out, "The state, from the spec's before the event to the implementation's after it:", d.changes)
+    _section(
+        out,
+        "The state, from the spec's before the event to the implementation's after it:",
+        d.changes,
+    )
     _section(out, "Steps of the spec that come nearest:", d.steps)
-    _section(out, "What still differs then:" if d.steps else "What differs:", list(dict.fromkeys(map(str, d.differences))))
-    for refusal in (*d.refusals, *d.false_helpers, *(step.refusal for step in d.close if step.refusal is not None)):
+    _section(
+        out,
+        "What still differs then:" if d.steps else "What differs:",
+        list(dict.fromkeys(map(str, d.differences))),
+    )
+    for refusal in (
+        *d.refusals,
+        *d.false_helpers,
+        *(step.refusal for step in d.close if step.refusal is not None),
+    ):
         _section(out, f"The spec refuses {refusal.step} at {refusal.place}:", _guard(refusal))
     if decisive_refusal(d) is None and not (d.note and d.differences):
         _print_rule(out, d)
-    _section(out, "Steps that the spec allows instead:", [f"{n.step}, which changes {', '.join(n.changes)}" for n in d.close if n.refusal is None])
+    _section(
+        out,
+        "Steps that the spec allows instead:",
+        [f"{n.step}, which changes {', '.join(n.changes)}" for n in d.close if n.refusal is None],
+    )
     out.print()
 
 
@@ -222,7 +321,9 @@ def _guard(r: Refusal) -> list[str]:
 def _words(d: RefinementViolation, lines: Sequence[str]) -> list[str]:
     """The meaning of the spec's ballots and values that some lines name."""
     shown = "\n".join(lines)
-    named = set(re.findall(r"\bballot=\d+|\bv\d+\b", shown)) | {f"ballot={b}" for b in re.findall(r"\b(?:b|m\.ballot) = (\d+)", shown)}
+    named = set(re.findall(r"\bballot=\d+|\bv\d+\b", shown)) | {
+        f"ballot={b}" for b in re.findall(r"\b(?:b|m\.ballot) = (\d+)", shown)
+    }
     return [f"{word} is {meaning}" for word, meaning in d.words.items() if word in named]
 
 

@@ -84,13 +84,19 @@ def print_violation(out: Console, result: Result, violation: NonLinearizable) ->
     if violation.orders:
         order = violation.orders[0]
         value = final_state(order, model)
-        _print_order(out, order, value, "" if operation.key is None else f" of key {shown(operation.key)}")
+        _print_order(
+            out, order, value, "" if operation.key is None else f" of key {shown(operation.key)}"
+        )
         _print_alternatives(out, result, violation)
         reason = f": {model.refusal(value, operation)}"
         out.print()
     put(out, f"{_placed(operation)} does not fit{reason}.", 0, style="bold")
     if UNOBSERVED in reason:
-        put(out, f'"{UNOBSERVED}" stands for what the key held before the history began. No value fits here.', 0)
+        put(
+            out,
+            f'"{UNOBSERVED}" stands for what the key held before the history began. No value fits here.',
+            0,
+        )
     put(out, "The history is linearizable up to this response, and not with it.", 0)
     out.print()
 
@@ -116,10 +122,18 @@ def _print_alternatives(out: Console, result: Result, violation: NonLinearizable
     """Print the values after other orders, and the operations that could have come next."""
     others = [shown(final_state(order, violation.model)) for order in violation.orders[1:]]
     if others:
-        put(out, f"Other orders lead to the value {' or '.join(abridged(others, _MOST_LISTED))}. The response does not fit there either.", 0)
+        put(
+            out,
+            f"Other orders lead to the value {' or '.join(abridged(others, _MOST_LISTED))}. The response does not fit there either.",
+            0,
+        )
     pending = [_placed(operation) for operation in _pending(result, violation, violation.orders[0])]
     if pending:
-        put(out, f"Pending at that time, and of no help: {', '.join(abridged(pending, _MOST_LISTED))}.", 0)
+        put(
+            out,
+            f"Pending at that time, and of no help: {', '.join(abridged(pending, _MOST_LISTED))}.",
+            0,
+        )
 
 
 def _placed(operation: Operation) -> str:
@@ -127,13 +141,24 @@ def _placed(operation: Operation) -> str:
     return f"{operation} ({operation.place})"
 
 
-def _pending(result: Result, violation: NonLinearizable, order: Iterable[Operation]) -> list[Operation]:
+def _pending(
+    result: Result, violation: NonLinearizable, order: Iterable[Operation]
+) -> list[Operation]:
     """The other operations that could have come next: they had been invoked, and are not in the order."""
     # In an order, a pending operation has an unknown result, so it is another object with the same line and time.
     placed, model, last = {(o.line, o.invoked) for o in order}, result.model, violation.operation
-    return [o for o in result.history.operations if (o.line, o.invoked) not in placed and o is not last and o.key == last.key and _is_pending(o, last, model)]
+    return [
+        o
+        for o in result.history.operations
+        if (o.line, o.invoked) not in placed
+        and o is not last
+        and o.key == last.key
+        and _is_pending(o, last, model)
+    ]
 
 
 def _is_pending(operation: Operation, last: Operation, model: Model) -> bool:
-    happens = operation.outcome == "ok" or (operation.outcome == "unknown" and operation.function != model.read)
+    happens = operation.outcome == "ok" or (
+        operation.outcome == "unknown" and operation.function != model.read
+    )
     return happens and last.returned is not None and operation.invoked <= last.returned

@@ -35,7 +35,12 @@ def print_inference(out: Console, found: Inference, stats: bool = False) -> None
         return
     put(out, f"the search gave up: {found.stopped}", 0, style="yellow")
     print_verdict(out, found.verdict, f"still open: {', '.join(found.open)}")
-    put(out, "next: run it without --suggest to see a step that the proof cannot exclude", 0, style="dim")
+    put(
+        out,
+        "next: run it without --suggest to see a step that the proof cannot exclude",
+        0,
+        style="dim",
+    )
 
 
 def _print_draft(out: Console, draft: Draft, complete: bool) -> None:

@@ -20,11 +20,16 @@ _REASON = 18
 
 def print_lanes(out: Console, found: Diagram) -> None:
     """Print one line for each step: a lane for each node, with its state if it has changed, and what happened."""
-    widths = [max(map(len, column)) + 2 for column in zip(found.lanes, *(row.cells for row in found.rows), strict=True)]
+    widths = [
+        max(map(len, column)) + 2
+        for column in zip(found.lanes, *(row.cells for row in found.rows), strict=True)
+    ]
     if sum(widths) + _CAPTION > out.width:
         # The terminal is too narrow for all lanes. Show each step only with the state of its own node.
         widths = []
-    header = "".join(f" {name:<{width - 1}}" for name, width in zip(found.lanes, widths, strict=bool(widths)))
+    header = "".join(
+        f" {name:<{width - 1}}" for name, width in zip(found.lanes, widths, strict=bool(widths))
+    )
     out.print(Text(f"step {header} what happens", style="bold"))
     before: tuple[str, ...] = ("",) * len(found.lanes)
     for row in found.rows:
@@ -32,8 +37,15 @@ def print_lanes(out: Console, found: Diagram) -> None:
         for lane, width in enumerate(widths):
             changed = row.cells[lane] != before[lane]
             lanes.append("●" if row.acting == lane else " ", style="bold")
-            lanes.append(f"{row.cells[lane] if changed else '│':<{width - 1}}", style="bold" if changed else "dim")
-        beside = f"   {found.lanes[row.acting]}: {row.cells[row.acting]}" if not widths and row.acting is not None else ""
+            lanes.append(
+                f"{row.cells[lane] if changed else '│':<{width - 1}}",
+                style="bold" if changed else "dim",
+            )
+        beside = (
+            f"   {found.lanes[row.acting]}: {row.cells[row.acting]}"
+            if not widths and row.acting is not None
+            else ""
+        )
         _beside(out, lanes, row.caption + beside)
         if row.note:
             _beside(out, Text(" " * len(lanes)), f"^ with the rule: {row.note}", "yellow")
@@ -44,13 +56,21 @@ def print_lanes(out: Console, found: Diagram) -> None:
         out.print(Text(f"     then {for_ever(found.loop, len(found.rows) - 1)}"), soft_wrap=True)
     # Print the legend after the rows, so that it is still on the screen.
     if found.legend and widths:
-        for line in textwrap.wrap(f"key: {found.legend}", out.width, subsequent_indent="  ", break_on_hyphens=False):
+        for line in textwrap.wrap(
+            f"key: {found.legend}", out.width, subsequent_indent="  ", break_on_hyphens=False
+        ):
             out.print(Text(line, style="dim"), soft_wrap=True)
 
 
 def _beside(out: Console, lanes: Text, text: str, style: str = "") -> None:
     """Print a text to the right of the lanes, wrapped there."""
-    for line in textwrap.wrap(text, max(out.width - len(lanes) - 1, _CAPTION // 2), subsequent_indent="  ", drop_whitespace=True, break_on_hyphens=False):
+    for line in textwrap.wrap(
+        text,
+        max(out.width - len(lanes) - 1, _CAPTION // 2),
+        subsequent_indent="  ",
+        drop_whitespace=True,
+        break_on_hyphens=False,
+    ):
         out.print(lanes + Text(f" {line}", style=style), soft_wrap=True)
         lanes = Text(" " * len(lanes))
 
@@ -60,7 +80,12 @@ def readable(caption: str) -> str:
     return " ".join(caption.replace("->", "→").split())
 
 
-def lanes_in_html(found: Diagram, link: Callable[[int], str], chosen: int | None = None, beside: Sequence[str] = ()) -> str:
+def lanes_in_html(
+    found: Diagram,
+    link: Callable[[int], str],
+    chosen: int | None = None,
+    beside: Sequence[str] = (),
+) -> str:
     """The lanes as an HTML table, for which `style.css` has the style.
 
     `link` gives the address of the state after a step. `chosen` is the step that the page shows. `beside` has an implementation's events,
@@ -69,8 +94,22 @@ def lanes_in_html(found: Diagram, link: Callable[[int], str], chosen: int | None
     elsewhere = bool(found.lanes) and any(row.acting is None for row in found.rows[1:])
     names = [*found.lanes, *(["other"] if elsewhere else [])]
     head = "".join(f'<th scope="col">{escape(name)}</th>' for name in names)
-    events = {number: f'<span class="event">{escape(text)}</span>' for number, text in enumerate(beside, start=1) if text}
-    rows = "".join(_row(found, row, len(names), link(row.number), row.number == chosen, events.get(row.number, "")) for row in found.rows)
+    events = {
+        number: f'<span class="event">{escape(text)}</span>'
+        for number, text in enumerate(beside, start=1)
+        if text
+    }
+    rows = "".join(
+        _row(
+            found,
+            row,
+            len(names),
+            link(row.number),
+            row.number == chosen,
+            events.get(row.number, ""),
+        )
+        for row in found.rows
+    )
     legend = f"<caption>{escape(found.legend)}</caption>" if found.legend else ""
     return f'<table class="lanes">{legend}<thead><tr><th scope="col">step</th>{head}<th scope="col">what happens</th></tr></thead><tbody>{rows}</tbody></table>'
 
@@ -86,8 +125,14 @@ def causes_in_html(found: Diagram, link: Callable[[int], str]) -> str:
         heard = [r for r in found.rows[: row.number] if r.sent and r.acting == row.acting]
         if heard and not row.sent and row.acting is not None:
             sent = f", after the message “{escape(readable(heard[-1].caption))}” ({step(heard[-1].number)})"
-        verb = "have changed this step" if not row.note.startswith(("not possible", "no effect")) else "have prevented this"
-        says = f" The removed rule would {verb}." * bool(row.note) + " This breaks the property." * (row is found.rows[-1])
+        verb = (
+            "have changed this step"
+            if not row.note.startswith(("not possible", "no effect"))
+            else "have prevented this"
+        )
+        says = f" The removed rule would {verb}." * bool(
+            row.note
+        ) + " This breaks the property." * (row is found.rows[-1])
         return f"<li>{step(row.number, 'Step')}: <b>{escape(readable(row.caption))}</b>{sent}.{says}</li>"
 
     noted = [row for row in found.rows[:-1] if row.note][-_CAUSES:]
@@ -99,9 +144,16 @@ def _row(found: Diagram, row: Row, lanes: int, address: str, chosen: bool, event
     before = found.rows[row.number - 1].cells if row.number else ("",) * len(row.cells)
     acting = (row.acting if row.acting is not None else lanes - 1) if row.number else None
     sender = found.rows[row.sent].acting if row.sent else None
-    wires = _wires(lanes - 1 if sender is None else sender, acting) if row.sent and acting is not None else {}
+    wires = (
+        _wires(lanes - 1 if sender is None else sender, acting)
+        if row.sent and acting is not None
+        else {}
+    )
     states = [*row.cells, *[""] * (lanes - len(row.cells))]
-    cells = "".join(f'<td class="{wires.get(lane, "")}">{_cell(text, before, lane, lane == acting)}</td>' for lane, text in enumerate(states))
+    cells = "".join(
+        f'<td class="{wires.get(lane, "")}">{_cell(text, before, lane, lane == acting)}</td>'
+        for lane, text in enumerate(states)
+    )
     far = f" <small>from step {row.sent}</small>" if row.sent and row.sent < row.number - 1 else ""
     note = f'<span class="note">with the rule: {escape(row.note)}</span>' if row.note else ""
     current = ' aria-current="step"' if chosen else ""

@@ -40,9 +40,19 @@ def write_recording(recording: Recording) -> str:
     shown, end = diagram(recording.protocol, recording.trace), recording.divergence
     reason: Json = None
     if end is not None:
-        values = [f"{name} {spec}" + (f" (implementation: {own})" if own not in ("", spec) else "") for name, spec, own in end.values]
-        reason = {"verdict": recording.verdict, "name": recording.subject, "doc": end.reason, "values": [f"{end.event.place}: {end.event.summary}", *values]}
-    data, shown = renamed((_data(recording.protocol, recording.trace, shown), shown), recording.names)
+        values = [
+            f"{name} {spec}" + (f" (implementation: {own})" if own not in ("", spec) else "")
+            for name, spec, own in end.values
+        ]
+        reason = {
+            "verdict": recording.verdict,
+            "name": recording.subject,
+            "doc": end.reason,
+            "values": [f"{end.event.place}: {end.event.summary}", *values],
+        }
+    data, shown = renamed(
+        (_data(recording.protocol, recording.trace, shown), shown), recording.names
+    )
     return _page(data, shown, reason, recording.beside())
 
 
@@ -53,7 +63,9 @@ def _page(data: dict[str, Json], shown: Diagram, reason: Json, beside: Sequence[
         "causes": causes_in_html(shown, link) if data["reason"] and shown.loop is None else "",
         "lanes": lanes_in_html(shown, link, beside=beside),
         # Within a script element, only "<" could end the script.
-        "trace": json.dumps({**data, "reason": reason or data["reason"]}, ensure_ascii=False, separators=(",", ":")).replace("<", "\\u003c"),
+        "trace": json.dumps(
+            {**data, "reason": reason or data["reason"]}, ensure_ascii=False, separators=(",", ":")
+        ).replace("<", "\\u003c"),
     }
     return re.sub(r"{{(\w+)}}", lambda part: parts[part[1]], _TEMPLATE.read_text(encoding="utf-8"))
 
@@ -86,11 +98,16 @@ def _reason(protocol: Protocol, trace: Trace) -> Json:
         return None
     mapping = next((r for r in protocol.ir.refinements if r.name == trace.violates), None)
     if mapping is not None:
-        return _refinement_reason(mapping.target.__name__, trace, refused_images(protocol, mapping.name, trace))
+        return _refinement_reason(
+            mapping.target.__name__, trace, refused_images(protocol, mapping.name, trace)
+        )
     _, found = confirm(protocol, trace.violates, trace)
     return {
         "name": found.property,
-        "doc": first_line(found.doc) + ("" if trace.loop is None else f" In this run, {for_ever(trace.loop, len(trace.steps))}."),
+        "doc": first_line(found.doc)
+        + (
+            "" if trace.loop is None else f" In this run, {for_ever(trace.loop, len(trace.steps))}."
+        ),
         "false": found.conjunct,
         "place": found.conjunct_place,
         "given": list(found.given),
@@ -102,17 +119,37 @@ def _refinement_reason(abstract: str, trace: Trace, images: tuple[State, ...]) -
     """The last step, or the initial state, as seen in the abstract protocol, which does not allow it."""
     name = f"refinement of {abstract}"
     if not trace.steps:
-        return {"name": name, "doc": f"{abstract} does not start in this state.", "values": [repr(images[0])]}
+        return {
+            "name": name,
+            "doc": f"{abstract} does not start in this state.",
+            "values": [repr(images[0])],
+        }
     before, after = images
     doc = f"Step {len(trace.steps)} is not a step of {abstract}."
-    return {"name": name, "doc": doc, "values": [f"{abstract} before: {before!r}", f"{abstract} after: {after!r}"]}
+    return {
+        "name": name,
+        "doc": doc,
+        "values": [f"{abstract} before: {before!r}", f"{abstract} after: {after!r}"],
+    }
 
 
 def _variable(variable: ir.Variable, value: Any) -> Json:
     """A variable's name and meaning. For a map, also the names of its keys: one list for each key sort."""
-    keys = [key if isinstance(key, tuple) else (key,) for key, _ in value.items()] if _is_table(value) else []
-    labels: list[Json] = [list(dict.fromkeys(map(show, column))) for column in zip(*keys, strict=True)]
-    return {"name": variable.name, "doc": variable.doc, "history": variable.kind == "history", "keys": labels, "members": _has_members(variable)}
+    keys = (
+        [key if isinstance(key, tuple) else (key,) for key, _ in value.items()]
+        if _is_table(value)
+        else []
+    )
+    labels: list[Json] = [
+        list(dict.fromkeys(map(show, column))) for column in zip(*keys, strict=True)
+    ]
+    return {
+        "name": variable.name,
+        "doc": variable.doc,
+        "history": variable.kind == "history",
+        "keys": labels,
+        "members": _has_members(variable),
+    }
 
 
 def _has_members(variable: ir.Variable) -> bool:
@@ -128,10 +165,17 @@ def _changes(protocol: ir.ProtocolIR, before: State | None, after: State) -> Ite
         if before is not None and new == old:
             continue
         if _has_members(variable):
-            yield [number, 0, _members(new - (old or frozenset())), _members((old or frozenset()) - new)]
+            yield [
+                number,
+                0,
+                _members(new - (old or frozenset())),
+                _members((old or frozenset()) - new),
+            ]
             continue
         entries = _entries(new)
-        for entry, (value, earlier) in enumerate(zip(entries, [None] * len(entries) if before is None else _entries(old), strict=True)):
+        for entry, (value, earlier) in enumerate(
+            zip(entries, [None] * len(entries) if before is None else _entries(old), strict=True)
+        ):
             if before is None or value != earlier:
                 yield [number, entry, show(value)]
 

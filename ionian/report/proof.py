@@ -25,7 +25,12 @@ from model_check.prove.prover import Discharge
 from spec.language import Protocol, ir
 from spec.language.errors import short_path
 
-_MARKS = {"unsat": ("·", "green"), "sat": ("x", "bold red"), "unknown": ("?", "bold yellow"), "not tried": ("-", "dim")}
+_MARKS = {
+    "unsat": ("·", "green"),
+    "sat": ("x", "bold red"),
+    "unknown": ("?", "bold yellow"),
+    "not tried": ("-", "dim"),
+}
 _SLOWEST, _LISTED = 3, 8
 
 
@@ -74,10 +79,21 @@ def _print_extent(out: Console, proof: Proof) -> None:
     protocol, selected = proof.protocol, proof.selection.lemmas
     if selected:
         needed = len({f.obligation.lemma for f in proof.outcomes}.difference(selected, [DEFINED]))
-        put(out, f"proved: {', '.join(selected)}" + (f", and {counted(needed, 'lemma')} that this needs" if needed else ""), 0)
+        put(
+            out,
+            f"proved: {', '.join(selected)}"
+            + (f", and {counted(needed, 'lemma')} that this needs" if needed else ""),
+            0,
+        )
     else:
-        own = [p.name for p in protocol.ir.properties if p.kind in ("invariant", "action_property") and not p.topic]
-        refined = [f"refinement of {mapping.target.__name__}" for mapping in protocol.ir.refinements]
+        own = [
+            p.name
+            for p in protocol.ir.properties
+            if p.kind in ("invariant", "action_property") and not p.topic
+        ]
+        refined = [
+            f"refinement of {mapping.target.__name__}" for mapping in protocol.ir.refinements
+        ]
         put(out, f"properties: {', '.join([*own, *refined])}", 0)
     if protocol.ir.switches:
         put(out, f"with and without: {', '.join(name for name, _ in protocol.ir.switches)}", 0)
@@ -91,15 +107,23 @@ def _print_open(out: Console, proof: Proof) -> str:
     for found in tried[:_LISTED]:
         put(out, f"open: {_what_is_open(proof, found)}", 0, style="yellow")
     if len(tried) > _LISTED:
-        put(out, f"open: {number(len(tried) - _LISTED)} more (--stats shows all)", 0, style="yellow")
+        put(
+            out, f"open: {number(len(tried) - _LISTED)} more (--stats shows all)", 0, style="yellow"
+        )
     for found in tried:
         if found.counterexample is not None:
             out.print()
-            return _print_small_step(out, proof.protocol, proof.without, found.obligation, found.counterexample)
+            return _print_small_step(
+                out, proof.protocol, proof.without, found.obligation, found.counterexample
+            )
     if tried:
-        stated: dict[str, ir.Property | ir.Refinement] = {r.name: r for r in proof.protocol.ir.refinements}
+        stated: dict[str, ir.Property | ir.Refinement] = {
+            r.name: r for r in proof.protocol.ir.refinements
+        }
         stated.update({p.name: p for p in proof.protocol.ir.properties})
-        for name in dict.fromkeys(f.obligation.lemma for f in tried[:_LISTED] if f.obligation.lemma in stated):
+        for name in dict.fromkeys(
+            f.obligation.lemma for f in tried[:_LISTED] if f.obligation.lemma in stated
+        ):
             out.print()
             put(out, f"{name}  ({_place(stated[name].place)})", 0, style="bold")
             put(out, first_sentence(stated[name].doc), 2)
@@ -110,7 +134,11 @@ def _print_open(out: Console, proof: Proof) -> str:
 def _run_without(protocol: type[Protocol], without: frozenset[str]) -> str:
     """The command that shows what a removed rule prevents. Empty for a spec that is not shipped, and if no rule was removed."""
     shipped = protocol.__module__.removeprefix("proofs.")
-    return f"to see a run that goes wrong: ionian break {shipped.replace('_', '-')} --rule {min(without)}" if without and shipped != protocol.__module__ else ""
+    return (
+        f"to see a run that goes wrong: ionian break {shipped.replace('_', '-')} --rule {min(without)}"
+        if without and shipped != protocol.__module__
+        else ""
+    )
 
 
 def _what_is_open(proof: Proof, found: Discharge) -> str:
@@ -121,7 +149,11 @@ def _what_is_open(proof: Proof, found: Discharge) -> str:
         what = f"{'a property' if action == IMPLICATION else action} evaluates an undefined expression; add a guard or a lemma"
     elif mapping is not None:
         abstract = mapping.target.__name__
-        what = f"an initial state is not one of {abstract}" if action == INITIATION else f"{action} takes a step that {abstract} does not have"
+        what = (
+            f"an initial state is not one of {abstract}"
+            if action == INITIATION
+            else f"{action} takes a step that {abstract} does not have"
+        )
     elif action == INITIATION:
         what = f"{lemma} is false in an initial state"
     elif lemma in arithmetic_of(proof.protocol):
@@ -133,15 +165,31 @@ def _what_is_open(proof: Proof, found: Discharge) -> str:
     if found.result != "unknown":
         return what
     late = found.reason in {"", "timeout", "canceled", "max. resource limit exceeded"}
-    why = f"within {proof.limits.timeout:g} s; allow more with --timeout, or" if late else f"({found.reason});"
+    why = (
+        f"within {proof.limits.timeout:g} s; allow more with --timeout, or"
+        if late
+        else f"({found.reason});"
+    )
     return f"perhaps {what}: not decided {why} add a lemma that this step needs"
 
 
-def _print_small_step(out: Console, protocol: type[Protocol], without: frozenset[str], obligation: Obligation, step: SmallStep) -> str:
+def _print_small_step(
+    out: Console,
+    protocol: type[Protocol],
+    without: frozenset[str],
+    obligation: Obligation,
+    step: SmallStep,
+) -> str:
     """Print a counterexample to induction. Returns the next command: it shows a run that goes wrong, or searches for the first state."""
     found = step.counterexample(protocol, without)
-    word = f"{obligation.action} does not preserve" if found.steps else "This state does not satisfy"
-    start = "an initial state" if obligation.action == INITIATION else "a state that satisfies all lemmas"
+    word = (
+        f"{obligation.action} does not preserve" if found.steps else "This state does not satisfy"
+    )
+    start = (
+        "an initial state"
+        if obligation.action == INITIATION
+        else "a state that satisfies all lemmas"
+    )
     start += f" ({', '.join(f'{name}={size}' for name, size in step.sizes.items())})"
     print_counterexample_to_induction(out, protocol.ir, found, start, word)
     if not found.steps:
@@ -164,7 +212,9 @@ def _meaning(proof: Proof) -> str:
     if proof.stopped:
         return f"{proof.stopped} with {counted(len(proof.open), 'obligation')} open"
     if proof.open:
-        shown = any(f.counterexample is not None and f.counterexample.found["steps"] for f in proof.open)
+        shown = any(
+            f.counterexample is not None and f.counterexample.found["steps"] for f in proof.open
+        )
         return _what_stays_open(proof) + (" (a bug only if state 0 is reachable)" if shown else "")
     if proof.selection.actions:
         return _part(proof)
@@ -192,10 +242,14 @@ def _part(proof: Proof) -> str:
     """What is proved if only some actions were checked."""
     actions = dict.fromkeys(f.obligation.action for f in proof.outcomes)
     steps = [name for name in actions if name not in (INITIATION, IMPLICATION)]
-    subjects = (["initial state"] if INITIATION in actions else []) + ([f"step of {' or '.join(steps)}"] if steps else [])
+    subjects = (["initial state"] if INITIATION in actions else []) + (
+        [f"step of {' or '.join(steps)}"] if steps else []
+    )
     if not subjects:
         return f"{' and '.join(proof.selection.lemmas) or 'every theorem'} follows from the lemmas, which were not checked"
-    return f"no {' and no '.join(subjects)} breaks {' or '.join(proof.selection.lemmas) or 'a lemma'}"
+    return (
+        f"no {' and no '.join(subjects)} breaks {' or '.join(proof.selection.lemmas) or 'a lemma'}"
+    )
 
 
 def _place(place: ir.Place) -> str:
@@ -213,20 +267,49 @@ def first_sentence(doc: str) -> str:
 def _print_stats(out: Console, proof: Proof) -> None:
     """Print the table of obligations, with one line for each lemma and one column for each action. Then the solver's figures."""
     results = {(f.obligation.action, f.obligation.lemma): f.result for f in proof.outcomes}
-    actions, lemmas = dict.fromkeys(action for action, _ in results), dict.fromkeys(lemma for _, lemma in results)
+    actions, lemmas = (
+        dict.fromkeys(action for action, _ in results),
+        dict.fromkeys(lemma for _, lemma in results),
+    )
     width = max(map(len, lemmas))
     out.print()
-    out.print(Text(f"{'':{width}}  " + " ".join(f"{n:>2}" for n in range(1, len(actions) + 1)), style="dim"), soft_wrap=True)
+    out.print(
+        Text(
+            f"{'':{width}}  " + " ".join(f"{n:>2}" for n in range(1, len(actions) + 1)), style="dim"
+        ),
+        soft_wrap=True,
+    )
     for lemma in lemmas:
-        marks = (Text(*_MARKS[results[action, lemma]]) if (action, lemma) in results else Text(" ") for action in actions)
+        marks = (
+            Text(*_MARKS[results[action, lemma]]) if (action, lemma) in results else Text(" ")
+            for action in actions
+        )
         line = Text(f"{lemma:{width}}   ") + Text("  ").join(marks)
         line.rstrip()
         out.print(line, soft_wrap=True)
     put(out, "actions: " + ", ".join(f"{n} {a}" for n, a in enumerate(actions, start=1)), 0)
-    put(out, "· proved, x a counterexample to induction exists, ? not decided, - not tried", 0, style="dim")
+    put(
+        out,
+        "· proved, x a counterexample to induction exists, ? not decided, - not tried",
+        0,
+        style="dim",
+    )
     out.print()
     queries = sum(len(f.support) for f in proof.outcomes if f.discharged)
-    put(out, f"{number(queries)} queries proved; seed {proof.limits.seed}, at most {proof.limits.timeout:g} s for each", 0)
-    slowest = sorted((f for f in proof.outcomes if f.result != "not tried"), key=lambda f: -f.seconds)[:_SLOWEST]
+    put(
+        out,
+        f"{number(queries)} queries proved; seed {proof.limits.seed}, at most {proof.limits.timeout:g} s for each",
+        0,
+    )
+    slowest = sorted(
+        (f for f in proof.outcomes if f.result != "not tried"), key=lambda f: -f.seconds
+    )[:_SLOWEST]
     if slowest:
-        put(out, "slowest: " + ", ".join(f"{f.obligation.action}/{f.obligation.lemma} {duration(f.seconds)}" for f in slowest), 0)
+        put(
+            out,
+            "slowest: "
+            + ", ".join(
+                f"{f.obligation.action}/{f.obligation.lemma} {duration(f.seconds)}" for f in slowest
+            ),
+            0,
+        )

@@ -67,15 +67,29 @@ class Recording:
 
     def beside(self) -> list[str]:
         """What stands beside each step in the lanes. An event that causes several steps is named once."""
-        return ["" if event == before else f"{event.place}: {event.summary}" for before, event in zip((None, *self.events), self.events, strict=False)]
+        return [
+            "" if event == before else f"{event.place}: {event.summary}"
+            for before, event in zip((None, *self.events), self.events, strict=False)
+        ]
 
     def to_itf(self) -> str:
         """The text of an ITF file. It repeats the whole state for each step, so it has fewer steps if the logs are long."""
         room = _LARGEST_ITF // len(json.dumps(itf.encode_state(self.trace.states[-1])))
         first = max(0, len(self.trace.steps) - room)
-        events, divergence = [asdict(event) for event in self.events[first:]], self.divergence and asdict(self.divergence)
-        about: Any = {"verdict": self.verdict, "subject": self.subject, "events": events, "names": dict(self.names), "divergence": divergence}
-        return itf.write(Trace(self.trace.origin, self.trace.states[first], self.trace.steps[first:]), about)
+        events, divergence = (
+            [asdict(event) for event in self.events[first:]],
+            self.divergence and asdict(self.divergence),
+        )
+        about: Any = {
+            "verdict": self.verdict,
+            "subject": self.subject,
+            "events": events,
+            "names": dict(self.names),
+            "divergence": divergence,
+        }
+        return itf.write(
+            Trace(self.trace.origin, self.trace.states[first], self.trace.steps[first:]), about
+        )
 
     @classmethod
     def from_itf(cls, trace: Trace, about: Any) -> Recording:
@@ -87,12 +101,29 @@ class Recording:
         try:
             divergence = None
             if (end := about["divergence"]) is not None:
-                values = tuple((str(name), str(spec), str(own)) for name, spec, own in end["values"])
-                divergence = Divergence(event(end["event"]), str(end["reason"]), str(end["rule"]), values, str(end["spec_heading"]))
+                values = tuple(
+                    (str(name), str(spec), str(own)) for name, spec, own in end["values"]
+                )
+                divergence = Divergence(
+                    event(end["event"]),
+                    str(end["reason"]),
+                    str(end["rule"]),
+                    values,
+                    str(end["spec_heading"]),
+                )
             names = {name: str(own) for name, own in about["names"].items()}
-            return cls(str(about["verdict"]), str(about["subject"]), trace, tuple(map(event, about["events"])), names, divergence)
+            return cls(
+                str(about["verdict"]),
+                str(about["subject"]),
+                trace,
+                tuple(map(event, about["events"])),
+                names,
+                divergence,
+            )
         except (KeyError, TypeError, ValueError, AttributeError):
-            raise itf.TraceError("`#meta`.`recording` is damaged; write the file again with --itf") from None
+            raise itf.TraceError(
+                "`#meta`.`recording` is damaged; write the file again with --itf"
+            ) from None
 
 
 def renamed(shown: T, names: Mapping[str, str]) -> T:

@@ -19,7 +19,9 @@ def visible(text: str) -> str:
 class TextConsole(Console):
     """Shows the escape codes in a caption, a docstring or a file, and does not pass them on."""
 
-    def render(self, renderable: RenderableType, options: ConsoleOptions | None = None) -> Iterable[Segment]:
+    def render(
+        self, renderable: RenderableType, options: ConsoleOptions | None = None
+    ) -> Iterable[Segment]:
         """The console's own styles and cursor movements stay as they are."""
         for segment in super().render(renderable, options):
             yield segment if segment.control else segment._replace(text=visible(segment.text))

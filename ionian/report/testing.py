@@ -12,7 +12,13 @@ from model_check.explore.check import Result, check
 from spec.language import Protocol, Scope
 
 
-def assert_holds(spec: Protocol | type[Protocol], scope: Scope | None = None, *, unreached: Collection[str] = (), **options: Any) -> Result:
+def assert_holds(
+    spec: Protocol | type[Protocol],
+    scope: Scope | None = None,
+    *,
+    unreached: Collection[str] = (),
+    **options: Any,
+) -> Result:
     """Check a protocol (a class at a scope, or an instance) and return the result.
 
     `options` are those of `check`. Raises AssertionError with the whole report if a property is violated, if the search did not finish, or if the
@@ -26,7 +32,11 @@ def assert_holds(spec: Protocol | type[Protocol], scope: Scope | None = None, *,
     failing = (caveat for caveat in result.caveats if caveat.effect == "fails_assertion")
     missed = [name for caveat in failing for name in caveat.names if name not in unreached]
     if not result or missed:
-        what = "the scope hides runs that matter to" if result.needs_history in missed else "never reached"
+        what = (
+            "the scope hides runs that matter to"
+            if result.needs_history in missed
+            else "never reached"
+        )
         found = (
             result.verdict
             if not result

@@ -46,7 +46,11 @@ def print_trace_result(out: Console, result: Result) -> None:
         return
     _print_invalid_line(out, result, at)
     where = f"at line {at.line} of {result.file}, after {counted(result.valid_events, 'valid event')} ({took})"
-    print_verdict_on_file(out, result.verdict, where if result.verdict == "invalid" else f"the search limit was reached {where}")
+    print_verdict_on_file(
+        out,
+        result.verdict,
+        where if result.verdict == "invalid" else f"the search limit was reached {where}",
+    )
     print_file_caveats(out, (caveat for caveat in result.caveats if caveat != NOT_ALL_TRIED))
     _print_next(out, _next_command(result, at))
 
@@ -111,7 +115,11 @@ def _piped(file: str, command: str) -> str:
     """A shell command that reads a trace, compressed or not."""
     if file == "-":
         return f"... | {command}"
-    return f"gzip -dc {shlex.quote(file)} | {command}" if file.endswith(".gz") else f"{command} {shlex.quote(file)}"
+    return (
+        f"gzip -dc {shlex.quote(file)} | {command}"
+        if file.endswith(".gz")
+        else f"{command} {shlex.quote(file)}"
+    )
 
 
 def _print_rule(out: Console, rule: str) -> None:
@@ -143,7 +151,11 @@ def _print_invalid_line(out: Console, result: Result, at: InvalidLine) -> None:
     if at.reason.place:
         put(out, f"guard: {guard_text(at.reason.conjunct)}, {at.reason.place}", 2)
     if at.state:
-        put(out, f"state of {at.node} before: {', '.join(f'{name} {value}' for name, value in at.state)}", 2)
+        put(
+            out,
+            f"state of {at.node} before: {', '.join(f'{name} {value}' for name, value in at.state)}",
+            2,
+        )
     if NOT_ALL_TRIED in result.caveats:
         put(out, f"{NOT_ALL_TRIED}.", 0, style="yellow")
     out.print()
@@ -158,33 +170,64 @@ def _next_command(result: Result, at: InvalidLine) -> tuple[str, str] | None:
         return None  # tools for lines would not show whole events
     node = re.search(r'"(?:node|nid)": ?(?:"[^"]*"|\d+[,}])', result.text)
     lines = _piped(result.file, f"head -n {at.line}")
-    return f"see what {at.node} did just before", f"{lines} | grep -F {shlex.quote(node[0] if node else '')} | tail -n {_LINES_SHOWN}"
+    return (
+        f"see what {at.node} did just before",
+        f"{lines} | grep -F {shlex.quote(node[0] if node else '')} | tail -n {_LINES_SHOWN}",
+    )
 
 
 def recording_of(result: Result) -> Recording:
     """The last lines of a trace beside the steps of the spec. The trace must have been checked with `most_steps`."""
     trace, at = result.behaviour, result.invalid_line
     assert trace is not None, "the checker made the behaviour"
-    events = {line: Event(f"line {line}", _summary(_fields(found)), _shown(found)) for line, found in result.fields.items()}
+    events = {
+        line: Event(f"line {line}", _summary(_fields(found)), _shown(found))
+        for line, found in result.fields.items()
+    }
     subject, divergence = f"{counted(result.events, 'event')} match the spec", None
     if result.monitor is not None:
         subject += f"; {_monitor_line(result.monitor, result.caveats)}"
     if at is not None:
-        logged = {name: json.dumps(value, ensure_ascii=False).strip('"') for name, value in _fields(result.fields[at.line]).items()}
+        logged = {
+            name: json.dumps(value, ensure_ascii=False).strip('"')
+            for name, value in _fields(result.fields[at.line]).items()
+        }
         values = tuple((name, value, logged.get(name, "")) for name, value in at.state)
-        subject, divergence = f"at line {at.line}", Divergence(events[at.line], f"{at.reason.why}.", at.reason.rule, values, f"{at.node} in the spec, before")
+        subject, divergence = (
+            f"at line {at.line}",
+            Divergence(
+                events[at.line],
+                f"{at.reason.why}.",
+                at.reason.rule,
+                values,
+                f"{at.node} in the spec, before",
+            ),
+        )
     subject = "; ".join([subject, *map(labelled, _own_caveats(result))])
     if result.left_out:
         subject += f"; the spec's logs and indexes leave out {result.left_out:,} entries that no line shows"
     names = {f"n{i}": name for i, name in enumerate(result.nodes, start=1)}
-    return Recording(result.verdict.upper(), subject, trace, tuple(events[line] for line in trace.lines), names, divergence)
+    return Recording(
+        result.verdict.upper(),
+        subject,
+        trace,
+        tuple(events[line] for line in trace.lines),
+        names,
+        divergence,
+    )
 
 
 def _fields(found: dict[str, Any]) -> dict[str, Any]:
     """The fields of a line. Those of etcd get the names of Ionian's format."""
     if not isinstance(event := found["event"], dict):
         return found
-    return {"node": event["nid"], "event": event["name"], "role": event["role"].removeprefix("State").lower(), "log": event["log"], **event["state"]}
+    return {
+        "node": event["nid"],
+        "event": event["name"],
+        "role": event["role"].removeprefix("State").lower(),
+        "log": event["log"],
+        **event["state"],
+    }
 
 
 def _summary(line: dict[str, Any]) -> str:
@@ -201,7 +244,9 @@ def _summary(line: dict[str, Any]) -> str:
 def _shown(found: dict[str, Any]) -> str:
     """A line of a trace, without the logger's prefix, and with long lists of entries shortened."""
     try:
-        shown = json.dumps(found["event"] if isinstance(found["event"], dict) else _shortened(found))
+        shown = json.dumps(
+            found["event"] if isinstance(found["event"], dict) else _shortened(found)
+        )
     except RecursionError:  # the note is nested almost too deeply
         shown = json.dumps(_shortened(found | {"note": "..."}))
     return shown if len(shown) <= _LONGEST_SHOWN else shown[:_LONGEST_SHOWN] + " ..."

@@ -34,13 +34,28 @@ def print_why(out: Console, found: Why) -> None:
     _print_links(out, found)
     if found.open:
         names = abridged([f"{o.action}/{o.lemma}" for o in found.open], _MOST_OPEN)
-        put(out, f"not proved, so these lists may lack lemmas: {', '.join(names)}", 0, style="yellow")
+        put(
+            out,
+            f"not proved, so these lists may lack lemmas: {', '.join(names)}",
+            0,
+            style="yellow",
+        )
         put(out, "to see which steps are open, leave out --why", 0, style="dim")
     elif found.from_ledger:
-        put(out, f"The lists are from {ledger_of(found.protocol).name}. Without --why, Z3 checks the proof.", 0, style="dim")
+        put(
+            out,
+            f"The lists are from {ledger_of(found.protocol).name}. Without --why, Z3 checks the proof.",
+            0,
+            style="dim",
+        )
     out.print()
     says, _, reason = (" ".join(part.split()) for part in stated.doc.partition("\n\n"))
-    put(out, f"{stated.name}  ({shown_place(stated.place.file, stated.place.line)})", 0, style="bold")
+    put(
+        out,
+        f"{stated.name}  ({shown_place(stated.place.file, stated.place.line)})",
+        0,
+        style="bold",
+    )
     for paragraph in filter(None, (says, reason)):
         put(out, paragraph, 0, first=2)
 
@@ -54,13 +69,23 @@ def _print_links(out: Console, found: Why) -> None:
         if not links:
             put(out, f"{strong}: no other lemma", 0)
         for word, is_needed in ((strong, True), (weak, False)):
-            names = [name for name in links if any(link.needed for link in links[name]) == is_needed]
+            names = [
+                name for name in links if any(link.needed for link in links[name]) == is_needed
+            ]
             if names:
-                put(out, f"{word}:" if is_needed else f"{word} (no step shows that this is needed):", 0)
+                put(
+                    out,
+                    f"{word}:" if is_needed else f"{word} (no step shows that this is needed):",
+                    0,
+                )
             for name in names:
-                actions = [link.obligation.action for link in links[name] if link.needed == is_needed]
+                actions = [
+                    link.obligation.action for link in links[name] if link.needed == is_needed
+                ]
                 where = ", ".join("in the same state" if a == IMPLICATION else a for a in actions)
-                put(out, f"{'no expression is undefined' if name == DEFINED else name} ({where})", 2)
+                put(
+                    out, f"{'no expression is undefined' if name == DEFINED else name} ({where})", 2
+                )
     written = dict(found.protocol.ir.rules)
     for rule in found.rules:
         put(out, f"rests on the rule: {written[rule]}", 0)
@@ -97,7 +122,11 @@ def _print_example(out: Console, found: Confirmed) -> None:
             put(out, line, 8)
     if any(prop.name == goal for prop in cluster.ir.safety_properties):
         _print_false(out, found, goal, found.states)
-    others = "All lemmas hold" if question.rule else f"The other lemmas that {'this step' if found.steps else goal} uses hold"
+    others = (
+        "All lemmas hold"
+        if question.rule
+        else f"The other lemmas that {'this step' if found.steps else goal} uses hold"
+    )
     put(out, f"CPython confirms this. {others} in state 0.", 0)
 
 
@@ -144,11 +173,17 @@ def where_false(cluster: Protocol, name: str, states: Sequence[State]) -> tuple[
 def _read_variables(found: Confirmed) -> set[str]:
     """The variables that the step, the lost lemma or the goal read."""
     protocol, question = found.cluster.ir, found.question
-    named = [p.body for p in protocol.safety_properties if p.name in (*question.lost, question.obligation.lemma)]
+    named = [
+        p.body
+        for p in protocol.safety_properties
+        if p.name in (*question.lost, question.obligation.lemma)
+    ]
     if len(named) <= len(question.lost):
         return {variable.name for variable in protocol.variables}  # the goal is not a property
     actions = [protocol.action(step.action) for step in found.steps]
-    parts = ir.walk_all((*named, *(part for act in actions for part in (*act.parameters, *act.body))))
+    parts = ir.walk_all(
+        (*named, *(part for act in actions for part in (*act.parameters, *act.body)))
+    )
     return {part.variable for part in parts if isinstance(part, ir.Read)}
 
 
@@ -161,7 +196,9 @@ def _differences(initial: State, state: State, read: set[str]) -> Iterator[str]:
         if name not in read:
             unread.append(name)
         elif isinstance(value, Map):
-            yield ", ".join(f"{name}[{_key(key)}] = {show(new)}" for key, _, new in initial[name].changes(value))
+            yield ", ".join(
+                f"{name}[{_key(key)}] = {show(new)}" for key, _, new in initial[name].changes(value)
+            )
         else:
             yield f"{name} = {show(value)}"
     if unread:

@@ -27,15 +27,30 @@ def explain_deadlock(protocol: Protocol, state: State) -> Explanation:
     """Why no action is possible in a state."""
     place = shown_place(protocol.ir.place.file, protocol.ir.place.line)
     doc = "Nothing can happen any more. If the protocol may end like this, say so with @may_end, or check with --no-deadlock (in Python: deadlock=False)."
-    return Explanation(DEADLOCK, doc, place, "some action is possible", place, (), tuple(_need(protocol, state, a) for a in protocol.ir.actions))
+    return Explanation(
+        DEADLOCK,
+        doc,
+        place,
+        "some action is possible",
+        place,
+        (),
+        tuple(_need(protocol, state, a) for a in protocol.ir.actions),
+    )
 
 
 def _need(protocol: Protocol, state: State, action: ir.Action) -> tuple[str, str]:
     """A step of an action, and what it needs. Of several steps, the one that gets furthest in the text."""
-    refusals = [refusal(with_room(protocol, state, step), state, step) for step in protocol.choices(action, state)]
+    refusals = [
+        refusal(with_room(protocol, state, step), state, step)
+        for step in protocol.choices(action, state)
+    ]
     if not refusals:
         # Only a set of the state can be empty.
-        sets = [b for b in action.parameters if isinstance(b.domain, ir.SetDomain) and isinstance(b.domain.set, ir.Read)]
+        sets = [
+            b
+            for b in action.parameters
+            if isinstance(b.domain, ir.SetDomain) and isinstance(b.domain.set, ir.Read)
+        ]
         return action.name, " and ".join(f"a member of {b.domain.set.variable}" for b in sets)  # type: ignore[attr-defined]  # filtered above
     furthest = max(refusals, key=lambda r: int(r.place.rpartition(":")[2]))
     values = ", ".join(f"{name} = {value}" for name, value in furthest.values)

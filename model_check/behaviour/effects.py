@@ -10,11 +10,15 @@ from spec.language import Step, ir
 
 def writes(statements: Sequence[ir.Statement]) -> Iterator[tuple[str, str | None]]:
     """All writes, also those in called procedures. Each has the variable and the name of its first key."""
-    for item in (item for statement in statements for item in ir.walk(statement, into_helpers=False)):
+    for item in (
+        item for statement in statements for item in ir.walk(statement, into_helpers=False)
+    ):
         if isinstance(item, (ir.Store, ir.Insert, ir.Remove)):
             yield item.variable, _name(item.keys)
         elif isinstance(item, ir.Perform):
-            given = dict(zip((name for name, _ in item.procedure.parameters), item.arguments, strict=True))
+            given = dict(
+                zip((name for name, _ in item.procedure.parameters), item.arguments, strict=True)
+            )
             for variable, key in writes(item.procedure.body):
                 yield variable, _name((given[key],)) if key in given else key
 
@@ -24,14 +28,31 @@ def place_of_change(protocol: ir.ProtocolIR, steps: Sequence[Step], variable: st
 
     Empty if no step changes it.
     """
-    act = next((act for step in reversed(steps) if variable in ir.written(act := protocol.action(step.action))), None)
+    act = next(
+        (
+            act
+            for step in reversed(steps)
+            if variable in ir.written(act := protocol.action(step.action))
+        ),
+        None,
+    )
     if act is None:
         return ""
     owner: ir.Action | ir.Procedure = act
     while True:
-        items = [item for statement in owner.body for item in ir.walk(statement, into_helpers=False)]
-        stores = [item for item in items if isinstance(item, (ir.Store, ir.Insert, ir.Remove)) and item.variable == variable]
-        parts = [item.procedure for item in items if isinstance(item, ir.Perform) and variable in ir.written(item)]
+        items = [
+            item for statement in owner.body for item in ir.walk(statement, into_helpers=False)
+        ]
+        stores = [
+            item
+            for item in items
+            if isinstance(item, (ir.Store, ir.Insert, ir.Remove)) and item.variable == variable
+        ]
+        parts = [
+            item.procedure
+            for item in items
+            if isinstance(item, ir.Perform) and variable in ir.written(item)
+        ]
         if len(stores) + len(parts) != 1:
             return shown_place(owner.place.file, owner.place.line)
         if stores:

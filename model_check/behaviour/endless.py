@@ -26,7 +26,11 @@ class Instance:
         activate(self.protocol.context)
         with guarded(self.protocol, f"property `{self.property.name}`", state):
             found = getattr(self.protocol.frame(state), self.property.name)(*self.arguments)
-        return (False, bool(found)) if self.property.premise is None else (bool(found[0]), bool(found[1]))
+        return (
+            (False, bool(found))
+            if self.property.premise is None
+            else (bool(found[0]), bool(found[1]))
+        )
 
     def wrong_for_ever(self, trace: Trace) -> State | None:
         """A state of the loop in which the predicate is false, if the endless behaviour violates the property. Else None."""
@@ -42,11 +46,17 @@ class Instance:
             case "eventually":
                 violated = not any(holds)
             case _:
-                violated = any(premise and not any(holds[min(i, loop) :]) for i, premise in enumerate(premises))
+                violated = any(
+                    premise and not any(holds[min(i, loop) :]) for i, premise in enumerate(premises)
+                )
         return states[loop + holds[loop:].index(False)] if violated else None
 
 
 def instances(protocol: Protocol, *properties: ir.Property) -> list[Instance]:
     """Temporal properties for each choice of their parameters, in order."""
     sizes = protocol.context.sizes
-    return [Instance(protocol, p, chosen) for p in properties for chosen in itertools.product(*(elements_of(b.type, sizes) for b in p.parameters))]
+    return [
+        Instance(protocol, p, chosen)
+        for p in properties
+        for chosen in itertools.product(*(elements_of(b.type, sizes) for b in p.parameters))
+    ]

@@ -15,9 +15,34 @@ from pathlib import Path
 from typing import Any
 
 import spec.language
-from spec.language import Map, NotEnabled, Ordered, Protocol, Scope, Seq, Sort, SpecError, State, Step, Window, ir
+from spec.language import (
+    Map,
+    NotEnabled,
+    Ordered,
+    Protocol,
+    Scope,
+    Seq,
+    Sort,
+    SpecError,
+    State,
+    Step,
+    Window,
+    ir,
+)
 from spec.language.protocol import with_variables_of
-from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType, elements_of
+from spec.language.types import (
+    BoolType,
+    EnumType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+    elements_of,
+)
 from spec.language.values import SparseMap, Undefined, show
 
 _LANGUAGE = Path(spec.language.__file__).parent
@@ -33,7 +58,11 @@ def guarded(protocol: Protocol, doing: str | Step, state: State | None) -> Itera
     try:
         yield
     except _UNDEFINED as error:
-        frames = [f for f in traceback.extract_tb(error.__traceback__) if Path(f.filename).parent not in _OWN]
+        frames = [
+            f
+            for f in traceback.extract_tb(error.__traceback__)
+            if Path(f.filename).parent not in _OWN
+        ]
         if not frames:
             raise
         last = frames[-1]
@@ -54,7 +83,9 @@ def _values_in(line: str, state: State | None) -> str:
     if state is None:
         return ""
     named = [(name, value) for name, value in state.items() if re.search(rf"\b{name}\b", line)]
-    return "\nin a state with\n" + "\n".join(f"  {name} = {show(value)}" for name, value in named or state.items())
+    return "\nin a state with\n" + "\n".join(
+        f"  {name} = {show(value)}" for name, value in named or state.items()
+    )
 
 
 def outcome(protocol: Protocol, state: State, step: Step) -> State | NotEnabled:
@@ -91,7 +122,11 @@ def well_typed(protocol: Protocol, state: State) -> bool:
 def ill_typed(protocol: Protocol, state: State) -> list[str]:
     """The variables whose values do not have their types or lie outside the scope."""
     sizes = protocol.context.sizes
-    return [name for name, value in state.items() if not in_scope(protocol.ir.variable(name).type, value, sizes)]
+    return [
+        name
+        for name, value in state.items()
+        if not in_scope(protocol.ir.variable(name).type, value, sizes)
+    ]
 
 
 BOUNDLESS = sys.maxsize // 2
@@ -110,24 +145,49 @@ def in_scope(type_: Type, value: Any, sizes: Mapping[type, int]) -> bool:
         case OptionType(of=of):
             return value is None or in_scope(of, value, sizes)
         case RecordType(cls=cls, fields=fields):
-            return type(value) is cls and all(in_scope(t, getattr(value, name), sizes) for name, t in fields)
+            return type(value) is cls and all(
+                in_scope(t, getattr(value, name), sizes) for name, t in fields
+            )
         case SetType(of=of):
-            return isinstance(value, frozenset) and all(in_scope(of, member, sizes) for member in value)
+            return isinstance(value, frozenset) and all(
+                in_scope(of, member, sizes) for member in value
+            )
         case SeqType(index=index, of=of):
-            return isinstance(value, Seq) and value.index is index.cls and int(value.after) == 0 and _entries(of, value, sizes)
+            return (
+                isinstance(value, Seq)
+                and value.index is index.cls
+                and int(value.after) == 0
+                and _entries(of, value, sizes)
+            )
         case WindowType(index=index, of=of):
-            return isinstance(value, Window) and value.index is index.cls and _entries(of, value, sizes)
+            return (
+                isinstance(value, Window)
+                and value.index is index.cls
+                and _entries(of, value, sizes)
+            )
         case MapType(keys=keys, value=of) if isinstance(value, SparseMap):
-            rows = ((*key, entry) if len(keys) > 1 else (key, entry) for key, entry in value.items())
+            rows = (
+                (*key, entry) if len(keys) > 1 else (key, entry) for key, entry in value.items()
+            )
             typed = (pair for row in rows for pair in zip((*keys, of), row, strict=True))
-            return in_scope(of, value.default, sizes) and all(in_scope(t, part, sizes) for t, part in typed)
+            return in_scope(of, value.default, sizes) and all(
+                in_scope(t, part, sizes) for t, part in typed
+            )
         case MapType(keys=keys, value=of):
-            if isinstance(value, Map) and any(len(value.items()) < sizes.get(key.cls, 0) != BOUNDLESS for key in keys):
+            if isinstance(value, Map) and any(
+                len(value.items()) < sizes.get(key.cls, 0) != BOUNDLESS for key in keys
+            ):
                 return False  # the sort may be too large to list
             if any(sizes.get(key.cls) == BOUNDLESS for key in keys):
-                return isinstance(value, Map) and all(in_scope(of, v, sizes) for _, v in value.items())
+                return isinstance(value, Map) and all(
+                    in_scope(of, v, sizes) for _, v in value.items()
+                )
             expected = list(itertools.product(*(elements_of(k, sizes) for k in keys)))
-            found = [k if isinstance(k, tuple) else (k,) for k, _ in value.items()] if isinstance(value, Map) else None
+            found = (
+                [k if isinstance(k, tuple) else (k,) for k, _ in value.items()]
+                if isinstance(value, Map)
+                else None
+            )
             return found == expected and all(in_scope(of, v, sizes) for _, v in value.items())
         case _:
             raise AssertionError(type_)
@@ -138,7 +198,9 @@ def _number(value: Sort | Ordered) -> int:
 
 
 def _entries(of: Type, value: Seq[Any, Any] | Window[Any, Any], sizes: Mapping[type, int]) -> bool:
-    return int(value.last) <= sizes[value.index] and all(in_scope(of, entry, sizes) for entry in value.entries)
+    return int(value.last) <= sizes[value.index] and all(
+        in_scope(of, entry, sizes) for entry in value.entries
+    )
 
 
 def may_end(protocol: Protocol, state: State) -> bool:

@@ -38,7 +38,10 @@ class Explanation:
 
     def facts(self) -> list[str]:
         """The values, each with its name. For a deadlock: what each step needs."""
-        return [f"{name} {'needs' if self.property == DEADLOCK else '='} {value}" for name, value in self.values]
+        return [
+            f"{name} {'needs' if self.property == DEADLOCK else '='} {value}"
+            for name, value in self.values
+        ]
 
 
 @dataclass(frozen=True)
@@ -74,7 +77,14 @@ class Focus:
         return {name for loop in loops for name in _targets(loop)}
 
 
-def explain(protocol: Protocol, name: str, state: State, after: State | None = None, *, arguments: tuple[Any, ...] = ()) -> Explanation:
+def explain(
+    protocol: Protocol,
+    name: str,
+    state: State,
+    after: State | None = None,
+    *,
+    arguments: tuple[Any, ...] = (),
+) -> Explanation:
     """Why a property (or the type invariant) is false in a state, or for the step from `state` to `after`."""
     if name == TYPE_INVARIANT and (ill_typed(protocol, state) or not hasattr(protocol, name)):
         return _explain_types(protocol, state)
@@ -115,7 +125,9 @@ def _explain_types(protocol: Protocol, state: State) -> Explanation:
     variable = protocol.ir.variable(wrong[0]) if wrong else protocol.ir.variables[0]
     place = shown_place(variable.place.file, variable.place.line)
     doc = "Each variable holds a value of its type within the scope."
-    return Explanation(TYPE_INVARIANT, doc, place, types, place, (), tuple((n, show(state[n])) for n in wrong))
+    return Explanation(
+        TYPE_INVARIANT, doc, place, types, place, (), tuple((n, show(state[n])) for n in wrong)
+    )
 
 
 def shown_place(file: str, line: int) -> str:
@@ -125,7 +137,9 @@ def shown_place(file: str, line: int) -> str:
 
 def text_of(node: ast.expr, file: str) -> str:
     """A part of the source as it is written, on one line."""
-    lines = [line.encode() for line in linecache.getlines(file)[node.lineno - 1 : node.end_lineno]]  # columns count bytes
+    lines = [
+        line.encode() for line in linecache.getlines(file)[node.lineno - 1 : node.end_lineno]
+    ]  # columns count bytes
     if not lines:
         return ast.unparse(node)
     lines[-1] = lines[-1][: node.end_col_offset]
@@ -183,23 +197,36 @@ def narrow(focus: Focus, value: bool) -> Focus:
             return narrow(_at(focus, focus.defined[name]), value)
         case ast.BoolOp(op=op, values=operands) if isinstance(op, ast.And) is not value:
             # One operand decides a false `and` or a true `or`.
-            return narrow(next(_at(focus, o) for o in operands if bool(evaluate(o, focus.names)) is value), value)
+            return narrow(
+                next(_at(focus, o) for o in operands if bool(evaluate(o, focus.names)) is value),
+                value,
+            )
         case ast.UnaryOp(op=ast.Not(), operand=operand):
             inner = narrow(_at(focus, operand), not value)
-            return focus if inner.node is operand else replace(inner, is_negated=not inner.is_negated)
+            return (
+                focus if inner.node is operand else replace(inner, is_negated=not inner.is_negated)
+            )
         case ast.IfExp(test=test, body=then, orelse=otherwise):
             return narrow(_at(focus, then if evaluate(test, focus.names) else otherwise), value)
-        case ast.Call(func=ast.Name(id="all" | "any" as quantifier), args=[ast.GeneratorExp() as generator]) if (quantifier == "any") is value:
+        case ast.Call(
+            func=ast.Name(id="all" | "any" as quantifier), args=[ast.GeneratorExp() as generator]
+        ) if (quantifier == "any") is value:
             for inside in _bindings(generator.generators, _at(focus, generator.elt)):
                 if bool(evaluate(inside.node, inside.names)) is value:
                     return narrow(inside, value)
             return focus
-        case ast.Call(func=ast.Attribute(value=ast.Name(id=owner), attr=name), args=arguments) if owner in focus.states:
+        case ast.Call(func=ast.Attribute(value=ast.Name(id=owner), attr=name), args=arguments) if (
+            owner in focus.states
+        ):
             frame = focus.names[owner]
-            body = body_of(type(frame), name, [frame, *(evaluate(a, focus.names) for a in arguments)])
+            body = body_of(
+                type(frame), name, [frame, *(evaluate(a, focus.names) for a in arguments)]
+            )
             if body is None:
                 return focus
-            denied = focus.denied or ("" if value else _in_words(body, getattr(type(frame), name).__doc__ or ""))
+            denied = focus.denied or (
+                "" if value else _in_words(body, getattr(type(frame), name).__doc__ or "")
+            )
             inner_focus = narrow(replace(body, denied=denied), value)
             return replace(focus, denied=denied) if inner_focus.node is body.node else inner_focus
         case _:
@@ -209,12 +236,20 @@ def narrow(focus: Focus, value: bool) -> Focus:
 def condition_of(focus: Focus) -> Focus:
     """The condition behind a false guard: without `or not in_force("rule")`, and in the helper that it calls. All rules must be in force."""
     match focus.node:
-        case ast.BoolOp(op=ast.Or(), values=operands) if rest := [o for o in operands if "in_force(" not in ast.unparse(o)]:
-            focus = narrow(_at(focus, rest[0] if len(rest) == 1 else ast.BoolOp(ast.Or(), rest)), False)
+        case ast.BoolOp(op=ast.Or(), values=operands) if rest := [
+            o for o in operands if "in_force(" not in ast.unparse(o)
+        ]:
+            focus = narrow(
+                _at(focus, rest[0] if len(rest) == 1 else ast.BoolOp(ast.Or(), rest)), False
+            )
     match focus.node:
-        case ast.Call(func=ast.Attribute(value=ast.Name(id=owner), attr=name), args=arguments) if owner in focus.states:
+        case ast.Call(func=ast.Attribute(value=ast.Name(id=owner), attr=name), args=arguments) if (
+            owner in focus.states
+        ):
             frame = focus.names[owner]
-            body = body_of(type(frame), name, [frame, *(evaluate(a, focus.names) for a in arguments)])
+            body = body_of(
+                type(frame), name, [frame, *(evaluate(a, focus.names) for a in arguments)]
+            )
             return focus if body is None else replace(body, denied=focus.denied)
     return focus
 
@@ -227,7 +262,11 @@ def _in_words(body: Focus, doc: str) -> str:
     for name in body.bound:
         sort = type(body.names[name]).__name__.lower()
         # The parameter `a` is also an article.
-        says = re.sub(rf"\b{sort} {name}\b" if name == "a" else rf"\b(?:node )?{name}\b", show(body.names[name]), says)
+        says = re.sub(
+            rf"\b{sort} {name}\b" if name == "a" else rf"\b(?:node )?{name}\b",
+            show(body.names[name]),
+            says,
+        )
     return re.sub(r" \(section [^)]*\)", "", says.removeprefix("Whether "))
 
 
@@ -280,9 +319,14 @@ def _values(focus: Focus) -> tuple[tuple[str, str], ...]:
 def reads(node: ast.AST, states: tuple[str, ...]) -> Iterator[ast.expr]:
     """The largest reads of state variables: `self.log[n]`, `after.term[n]`."""
     match node:
-        case ast.Call(func=ast.Attribute(value=ast.Name(id=owner)), args=arguments) if owner in states:
+        case ast.Call(func=ast.Attribute(value=ast.Name(id=owner)), args=arguments) if (
+            owner in states
+        ):
             yield from itertools.chain.from_iterable(reads(a, states) for a in arguments)
-        case ast.Subscript(value=ast.Attribute(value=ast.Name(id=owner))) | ast.Attribute(value=ast.Name(id=owner)) if owner in states:
+        case (
+            ast.Subscript(value=ast.Attribute(value=ast.Name(id=owner)))
+            | ast.Attribute(value=ast.Name(id=owner))
+        ) if owner in states:
             yield node
         case _:
             for child in ast.iter_child_nodes(node):

@@ -33,13 +33,22 @@ from spec.language import Protocol, State, Step, ir
 from spec.language.live.reading import reading_of
 
 
-def unread_history(protocol: ir.ProtocolIR, *checked: ir.Property | ir.Refinement) -> tuple[str, ...]:
+def unread_history(
+    protocol: ir.ProtocolIR, *checked: ir.Property | ir.Refinement
+) -> tuple[str, ...]:
     """The history variables on which neither these properties and mappings depend, nor any other variable or guard."""
-    needed = {v.name for v in protocol.variables if v.kind != "history"}.union(*map(_needs, checked))
+    needed = {v.name for v in protocol.variables if v.kind != "history"}.union(
+        *map(_needs, checked)
+    )
     if len(needed) in (0, len(protocol.variables)):
         return ()
     statements = [found for action in protocol.actions for found in _statements(action.body, {})]
-    while more := {name for statement, read in statements if read - needed and _matters(statement, needed) for name in read}:
+    while more := {
+        name
+        for statement, read in statements
+        if read - needed and _matters(statement, needed)
+        for name in read
+    }:
         needed |= more
     return tuple(v.name for v in protocol.variables if v.name not in needed)
 
@@ -49,8 +58,14 @@ def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
     if not ignored:
         return protocol
     cls, whole = type(protocol), protocol.ir
-    statements = (found for action in (whole.init, *whole.actions) for found in _statements(action.body, {}))
-    places = {s.place for s, read in statements if not read.isdisjoint(ignored) or getattr(s, "variable", "") in ignored}
+    statements = (
+        found for action in (whole.init, *whole.actions) for found in _statements(action.body, {})
+    )
+    places = {
+        s.place
+        for s, read in statements
+        if not read.isdisjoint(ignored) or getattr(s, "variable", "") in ignored
+    }
     smaller = replace(
         whole,
         variables=tuple(v for v in whole.variables if v.name not in ignored),
@@ -58,8 +73,12 @@ def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
         actions=_without(whole.actions, places),
         properties=tuple(p for p in whole.properties if _needs(p).isdisjoint(ignored)),
     )
-    methods = [_methods(cls, owner, places) for owner in cls.__mro__ if owner not in Protocol.__mro__]
-    derived: type[Protocol] = type(cls.__name__, (*methods, cls), {"__module__": cls.__module__, "ir": smaller})
+    methods = [
+        _methods(cls, owner, places) for owner in cls.__mro__ if owner not in Protocol.__mro__
+    ]
+    derived: type[Protocol] = type(
+        cls.__name__, (*methods, cls), {"__module__": cls.__module__, "ir": smaller}
+    )
     return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
 
 
@@ -73,14 +92,23 @@ def with_history(protocol: Protocol, trace: Trace, prefix: Trace | None = None) 
     """The steps of a trace in the whole protocol, after a prefix if there is one. None if the history leaves the scope."""
     if prefix is None:
         with guarded(protocol, "init", None):
-            initial = next((s for s in protocol.initial_states() if set(trace.initial.items()) <= set(s.items())), None)
+            initial = next(
+                (
+                    s
+                    for s in protocol.initial_states()
+                    if set(trace.initial.items()) <= set(s.items())
+                ),
+                None,
+            )
         if initial is None:
             return None
         prefix = Trace(trace.origin, initial)
     state, steps = prefix.states[-1], list(prefix.steps)
     wanted: list[tuple[int, Step]] = list(enumerate(step for step, _ in trace.steps))
     loop, met = trace.loop, dict[tuple[int, State], int]()
-    for position, step in itertools.chain(wanted, () if loop is None else itertools.cycle(wanted[loop:])):
+    for position, step in itertools.chain(
+        wanted, () if loop is None else itertools.cycle(wanted[loop:])
+    ):
         if met.setdefault((position, state), len(steps)) < len(steps):
             loop = met[position, state]
             break
@@ -96,15 +124,26 @@ def with_history(protocol: Protocol, trace: Trace, prefix: Trace | None = None) 
 
 def _needs(node: object) -> set[str]:
     """The variables that a property, a mapping or an expression reads."""
-    parts = tuple(value for _, value in node.assignments) if isinstance(node, ir.Refinement) else (node,)
+    parts = (
+        tuple(value for _, value in node.assignments)
+        if isinstance(node, ir.Refinement)
+        else (node,)
+    )
     return {item.variable for item in ir.walk_all(parts) if isinstance(item, ir.Read)}
 
 
-def _statements(body: tuple[ir.Statement, ...], names: dict[str, set[str]]) -> Iterator[tuple[ir.Statement, set[str]]]:
+def _statements(
+    body: tuple[ir.Statement, ...], names: dict[str, set[str]]
+) -> Iterator[tuple[ir.Statement, set[str]]]:
     """All statements, also inner ones. Each has the variables that its own expressions read, directly or through local `names`."""
     for statement in body:
         own = [part for part in ir.children(statement) if isinstance(part, ir.Expr)]
-        used = (item.name for part in own for item in ir.walk(part, into_helpers=False) if isinstance(item, ir.Name))
+        used = (
+            item.name
+            for part in own
+            for item in ir.walk(part, into_helpers=False)
+            if isinstance(item, ir.Name)
+        )
         read = set[str]().union(*map(_needs, own), *(names.get(name, ()) for name in used))
         yield statement, read
         if isinstance(statement, ir.Let):
@@ -112,12 +151,17 @@ def _statements(body: tuple[ir.Statement, ...], names: dict[str, set[str]]) -> I
         elif isinstance(statement, ir.Perform):
             yield from _statements(statement.procedure.body, {})
         else:
-            yield from _statements(tuple(part for part in ir.children(statement) if isinstance(part, ir.Statement)), names)
+            yield from _statements(
+                tuple(part for part in ir.children(statement) if isinstance(part, ir.Statement)),
+                names,
+            )
 
 
 def _matters(statement: ir.Statement, needed: set[str]) -> bool:
     """Whether a statement, or one within it, is a guard or changes a needed variable."""
-    return any(isinstance(item, ir.Require) for item in ir.walk(statement)) or any(name in needed for name, _ in writes([statement]))
+    return any(isinstance(item, ir.Require) for item in ir.walk(statement)) or any(
+        name in needed for name, _ in writes([statement])
+    )
 
 
 def _without(node: Any, places: set[ir.Place]) -> Any:
@@ -128,7 +172,9 @@ def _without(node: Any, places: set[ir.Place]) -> Any:
         case ir.Action() | ir.Procedure() | ir.ForEach():
             return replace(node, body=_without(node.body, places))
         case ir.If():
-            return replace(node, then=_without(node.then, places), otherwise=_without(node.otherwise, places))
+            return replace(
+                node, then=_without(node.then, places), otherwise=_without(node.otherwise, places)
+            )
         case ir.Perform():
             return replace(node, procedure=_without(node.procedure, places))
     return node
@@ -139,10 +185,22 @@ def _methods(cls: type[Protocol], owner: type, places: set[ir.Place]) -> type:
     made = type(owner.__name__, (), {})
     for method in (found for found in reading_of(cls).definitions() if found.owner is owner):
         tree = copy.deepcopy(method.tree)
-        for block in (block for node in ast.walk(tree) if isinstance(node, ast.stmt) for block in (getattr(node, "body", []), getattr(node, "orelse", []))):
+        for block in (
+            block
+            for node in ast.walk(tree)
+            if isinstance(node, ast.stmt)
+            for block in (getattr(node, "body", []), getattr(node, "orelse", []))
+        ):
             for i, statement in enumerate(block):
                 # The place of an assignment is that of its target, which may stand in parentheses.
-                starts = [statement, *(part for part in ast.iter_child_nodes(statement) if isinstance(part, ast.expr))]
+                starts = [
+                    statement,
+                    *(
+                        part
+                        for part in ast.iter_child_nodes(statement)
+                        if isinstance(part, ast.expr)
+                    ),
+                ]
                 if not places.isdisjoint(map(method.source.place, starts)):
                     block[i] = ast.Pass()
         setattr(made, method.tree.name, method.compiled(tree, made))

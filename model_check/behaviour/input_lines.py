@@ -69,7 +69,9 @@ def _no_number(word: str) -> None:
 
 @functools.cache  # creating a decoder takes as long as reading a short line
 def _decoder(parse_float: Callable[[str], object]) -> json.JSONDecoder:
-    return json.JSONDecoder(object_pairs_hook=_unique, parse_constant=_no_number, parse_float=parse_float)
+    return json.JSONDecoder(
+        object_pairs_hook=_unique, parse_constant=_no_number, parse_float=parse_float
+    )
 
 
 def strict_json(line: int, source: str, parse_float: Callable[[str], object] = float) -> Any:

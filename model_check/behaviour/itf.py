@@ -22,7 +22,18 @@ from model_check.behaviour.evaluation import in_scope
 from model_check.behaviour.trace import Origin, Trace
 from spec.former_names import present_name
 from spec.language import IonianError, Map, Ordered, Protocol, Scope, Seq, Sort, State, Step, Window
-from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
+from spec.language.types import (
+    BoolType,
+    EnumType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+)
 from spec.language.values import SparseMap, sort_key
 
 Json: TypeAlias = "dict[str, Json] | list[Json] | str | int | float | bool | None"
@@ -54,15 +65,26 @@ def encode(value: Any, bigint: bool = True) -> Json:
         case tuple():
             return {"#tup": [encode(v, bigint) for v in value]}
         case SparseMap():
-            return {"tag": "SparseMap", "default": encode(value.default, bigint), "entries": encode(Map(dict(value.items())), bigint)}
+            return {
+                "tag": "SparseMap",
+                "default": encode(value.default, bigint),
+                "entries": encode(Map(dict(value.items())), bigint),
+            }
         case Map():
             return {"#map": [[encode(k, bigint), encode(v, bigint)] for k, v in value.items()]}
         case Seq():
             return [encode(e, bigint) for e in value.entries]
         case Window():
-            return {"tag": "Window", "after": encode(value.after, bigint), "entries": [encode(e, bigint) for e in value.entries]}
+            return {
+                "tag": "Window",
+                "after": encode(value.after, bigint),
+                "entries": [encode(e, bigint) for e in value.entries],
+            }
         case _:
-            return {"tag": type(value).__name__, **{name: encode(getattr(value, name), bigint) for name in type(value).__slots__}}
+            return {
+                "tag": type(value).__name__,
+                **{name: encode(getattr(value, name), bigint) for name in type(value).__slots__},
+            }
 
 
 def encode_state(state: State, bigint: bool = True) -> dict[str, Json]:
@@ -109,7 +131,9 @@ def _decode(type_: Type, data: Any) -> Any:
             return None if data == {"tag": "None"} else _decode(of, data)
         case RecordType(cls=cls, name=name, fields=fields):
             # A field called `tag` takes the place of the record's name.
-            if ("tag" not in dict(fields) and present_name(data["tag"], [name]) != name) or set(data) != {"tag", *(f for f, _ in fields)}:
+            if ("tag" not in dict(fields) and present_name(data["tag"], [name]) != name) or set(
+                data
+            ) != {"tag", *(f for f, _ in fields)}:
                 raise ValueError(name)
             return cls(*(_decode(t, data[f]) for f, t in fields))
         case SetType(of=of):
@@ -120,7 +144,9 @@ def _decode(type_: Type, data: Any) -> Any:
             after = _decode(index, data["after"])
             return Window(index.cls, after, tuple(_decode(of, e) for e in data["entries"]))
         case MapType(value=of) if "default" in data:
-            sparse = SparseMap(dict(_decode_map(type_, data["entries"]).items()), _decode(of, data["default"]))
+            sparse = SparseMap(
+                dict(_decode_map(type_, data["entries"]).items()), _decode(of, data["default"])
+            )
             sparse.freeze()
             return sparse
         case MapType():
@@ -136,7 +162,15 @@ def _decode_map(type_: MapType, data: Any) -> Map[Any, Any]:
         decoded = tuple(_decode(t, part) for t, part in zip(type_.keys, parts, strict=True))
         found[decoded if len(decoded) > 1 else decoded[0]] = _decode(type_.value, value)
     # The keys of a map are in their own order, whatever the order in the file.
-    ordered = Map({k: found[k] for k in sorted(found, key=lambda k: tuple(map(sort_key, k)) if isinstance(k, tuple) else sort_key(k))})
+    ordered = Map(
+        {
+            k: found[k]
+            for k in sorted(
+                found,
+                key=lambda k: tuple(map(sort_key, k)) if isinstance(k, tuple) else sort_key(k),
+            )
+        }
+    )
     ordered.freeze()
     return ordered
 
@@ -147,10 +181,25 @@ def write(trace: Trace, recording: Json = None) -> str:
     states: list[Json] = [{"#meta": {"index": 0}, **encode_state(trace.initial)}]
     for number, (step, state) in enumerate(trace.steps, start=1):
         arguments: Json = {name: encode(value) for name, value in step.arguments}
-        states.append({"#meta": {"index": number, "action": step.action, "arguments": arguments}, **encode_state(state)})
-    meta: dict[str, Json] = {"format": "ITF", "format-description": _FORMAT, "description": f"a behaviour of {trace.origin.spec}, found by Ionian"}
+        states.append(
+            {
+                "#meta": {"index": number, "action": step.action, "arguments": arguments},
+                **encode_state(state),
+            }
+        )
+    meta: dict[str, Json] = {
+        "format": "ITF",
+        "format-description": _FORMAT,
+        "description": f"a behaviour of {trace.origin.spec}, found by Ionian",
+    }
     meta |= {"ionian": header} if recording is None else {"ionian": header, "recording": recording}
-    head = json.dumps({"#meta": meta, "vars": [name for name, _ in trace.initial.items()], **({} if trace.loop is None else {"loop": trace.loop})})
+    head = json.dumps(
+        {
+            "#meta": meta,
+            "vars": [name for name, _ in trace.initial.items()],
+            **({} if trace.loop is None else {"loop": trace.loop}),
+        }
+    )
     return f'{head[:-1]}, "states": [\n' + ",\n".join(map(json.dumps, states)) + "\n]}\n"
 
 
@@ -170,20 +219,40 @@ def parse(text: str) -> Document:
         data = json.loads(text)
         header = data["#meta"]["ionian"]
         if "recording" in data["#meta"]:
-            raise TraceError("this is the run of an implementation; to see it: ionian explore raft --open FILE")
+            raise TraceError(
+                "this is the run of an implementation; to see it: ionian explore raft --open FILE"
+            )
         quorums = tuple(sorted((str(k), str(v)) for k, v in header["quorums"].items()))
-        origin = Origin(str(header["spec"]), Scope(**header["scope"]), tuple(str(r) for r in header["without"]), quorums)
+        origin = Origin(
+            str(header["spec"]),
+            Scope(**header["scope"]),
+            tuple(str(r) for r in header["without"]),
+            quorums,
+        )
         states = data["states"]
         if not (isinstance(states, list) and states and all(isinstance(s, dict) for s in states)):
             raise TraceError("not a trace: `states` must be a list with at least one state")
-        return Document(origin, str(header["property"]), states, None if data.get("loop") is None else range(len(states))[data["loop"]])
+        return Document(
+            origin,
+            str(header["property"]),
+            states,
+            None if data.get("loop") is None else range(len(states))[data["loop"]],
+        )
     except json.JSONDecodeError as error:
-        hint = "; for a recorded run of a Raft, use `ionian trace validate`" if error.msg == "Extra data" else ""
-        raise TraceError(f"not a trace: line {error.lineno}, column {error.colno}: {error.msg}{hint}") from None
+        hint = (
+            "; for a recorded run of a Raft, use `ionian trace validate`"
+            if error.msg == "Extra data"
+            else ""
+        )
+        raise TraceError(
+            f"not a trace: line {error.lineno}, column {error.colno}: {error.msg}{hint}"
+        ) from None
     except RecursionError:
         raise TraceError("not a trace: its values are nested too deeply") from None
     except (KeyError, TypeError, ValueError, AttributeError, IndexError):
-        raise TraceError("not a trace that Ionian wrote: it needs `states`, and spec, scope, without, quorums and property in `#meta`.`ionian`") from None
+        raise TraceError(
+            "not a trace that Ionian wrote: it needs `states`, and spec, scope, without, quorums and property in `#meta`.`ionian`"
+        ) from None
 
 
 def read(document: Document, protocol: Protocol) -> Trace:
@@ -197,27 +266,46 @@ def read(document: Document, protocol: Protocol) -> Trace:
         except TraceError as error:
             raise TraceError(f"state {number}: {error}") from None
         except (KeyError, TypeError):
-            raise TraceError(f"state {number}: `#meta` must have `action` and `arguments`") from None
+            raise TraceError(
+                f"state {number}: `#meta` must have `action` and `arguments`"
+            ) from None
     violated = present_name(document.property, [p.name for p in protocol.ir.properties])
-    return Trace(replace(document.origin, protocol=protocol), states[0], tuple(zip(steps, states[1:], strict=True)), violated, document.loop)
+    return Trace(
+        replace(document.origin, protocol=protocol),
+        states[0],
+        tuple(zip(steps, states[1:], strict=True)),
+        violated,
+        document.loop,
+    )
 
 
 def decode_state(protocol: Protocol, data: Mapping[str, Any]) -> State:
     """Read a state from ITF. Raises TraceError if the data are not a state of the protocol within its scope."""
     names = tuple(v.name for v in protocol.ir.variables)
     missing = set(names) - set(data)
-    data = {name if name in names else present_name(name, missing): value for name, value in data.items()}
+    data = {
+        name if name in names else present_name(name, missing): value
+        for name, value in data.items()
+    }
     if set(data) - {"#meta"} != set(names):
-        raise TraceError(f"expected the variables of {protocol.ir.name}: {', '.join(names)}; got {', '.join(sorted(set(data) - {'#meta'}))}")
-    return State(names, tuple(decode(protocol, v.type, data[v.name]) for v in protocol.ir.variables))
+        raise TraceError(
+            f"expected the variables of {protocol.ir.name}: {', '.join(names)}; got {', '.join(sorted(set(data) - {'#meta'}))}"
+        )
+    return State(
+        names, tuple(decode(protocol, v.type, data[v.name]) for v in protocol.ir.variables)
+    )
 
 
 def decode_step(protocol: Protocol, meta: Mapping[str, Any]) -> Step:
     """Read a step from `action` and `arguments`. Raises TraceError if they are not a step of the protocol within its scope."""
     name, given = meta["action"], meta["arguments"]
     if name not in {a.name for a in protocol.ir.actions}:
-        raise TraceError(f"{protocol.ir.name} has no action `{name}`; its actions are {', '.join(a.name for a in protocol.ir.actions)}")
+        raise TraceError(
+            f"{protocol.ir.name} has no action `{name}`; its actions are {', '.join(a.name for a in protocol.ir.actions)}"
+        )
     parameters = protocol.ir.action(name).parameters
     if set(given) != {p.name for p in parameters}:
-        raise TraceError(f"`{name}` takes the arguments {', '.join(p.name for p in parameters) or '(none)'}; got {', '.join(given) or 'none'}")
+        raise TraceError(
+            f"`{name}` takes the arguments {', '.join(p.name for p in parameters) or '(none)'}; got {', '.join(given) or 'none'}"
+        )
     return Step(name, tuple((p.name, decode(protocol, p.type, given[p.name])) for p in parameters))

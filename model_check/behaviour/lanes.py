@@ -62,7 +62,11 @@ class Diagram:
 
 def for_ever(loop: int, steps: int) -> str:
     """How an endless behaviour goes on after its last step. After the step `loop`, its steps repeat."""
-    return "nothing happens any more" if loop == steps else f"steps {loop + 1} to {steps} repeat for ever"
+    return (
+        "nothing happens any more"
+        if loop == steps
+        else f"steps {loop + 1} to {steps} repeat for ever"
+    )
 
 
 def diagram(protocol: Protocol, trace: Trace) -> Diagram:
@@ -85,27 +89,64 @@ class Lanes:
         self.method = method
         self._unchanged: dict[State | None, dict[str, object]] = {}
         activate(protocol.context)
-        self.elements: list[Any] = [] if sort is None else list(elements(sort.cls, protocol.context.sizes[sort.cls]))
-        own = [v for v in protocol.ir.variables if v.kind != "history" and v.keys == (sort,) and not v.channels]
+        self.elements: list[Any] = (
+            [] if sort is None else list(elements(sort.cls, protocol.context.sizes[sort.cls]))
+        )
+        own = [
+            v
+            for v in protocol.ir.variables
+            if v.kind != "history" and v.keys == (sort,) and not v.channels
+        ]
         self.in_cells = [] if method else own
         # Sets of messages are left out: a message is shown when it is received.
-        self.beside = [v for v in protocol.ir.variables if v.kind != "history" and v not in own and not _holds_messages(v)]
+        self.beside = [
+            v
+            for v in protocol.ir.variables
+            if v.kind != "history" and v not in own and not _holds_messages(v)
+        ]
 
     def diagram(self, trace: Trace) -> Diagram:
         """The whole diagram. Each received message refers to the step that sent it."""
         # If init has parameters, there may be too many initial states to search.
-        starts = bool(self.protocol.ir.init.parameters) or trace.initial in self.protocol.initial_states()
-        rows = [Row(0, "all start" if starts else "some time later", self.cells(trace.initial, trace.initial))]
+        starts = (
+            bool(self.protocol.ir.init.parameters)
+            or trace.initial in self.protocol.initial_states()
+        )
+        rows = [
+            Row(
+                0,
+                "all start" if starts else "some time later",
+                self.cells(trace.initial, trace.initial),
+            )
+        ]
         notes, by_channel = rule_notes(self.protocol, trace), senders(self.protocol, trace)
         for number, (step, state) in enumerate(trace.steps, start=1):
             caption = self.caption(step, trace.states[number - 1], state, trace.initial)
             sent = by_channel.get(number) or self._sent(trace, number, step)
-            rows.append(Row(number, caption, self.cells(trace.initial, state), self.acting(step), sent, notes.get(number, "")))
-        return Diagram(tuple(map(show, self.elements)), legend(self.protocol), tuple(rows), trace.loop)
+            rows.append(
+                Row(
+                    number,
+                    caption,
+                    self.cells(trace.initial, state),
+                    self.acting(step),
+                    sent,
+                    notes.get(number, ""),
+                )
+            )
+        return Diagram(
+            tuple(map(show, self.elements)), legend(self.protocol), tuple(rows), trace.loop
+        )
 
     def acting(self, step: Step) -> int | None:
         """The lane in which a step happens; None if there is none."""
-        return next((self.elements.index(value) for _, value in step.arguments if value in self.elements and type(value) is type(self.elements[0])), None)
+        return next(
+            (
+                self.elements.index(value)
+                for _, value in step.arguments
+                if value in self.elements and type(value) is type(self.elements[0])
+            ),
+            None,
+        )
 
     def cells(self, initial: State, state: State) -> tuple[str, ...]:
         """The state of each lane."""
@@ -136,7 +177,11 @@ class Lanes:
             if isinstance(variable.value_type, EnumType):
                 yield show(value)
             elif self.protocol.ir.init.parameters or value != initial[variable.name][element]:
-                named = variable.name if variable.value_type == BOOL and value else f"{variable.name}={show(value)}"
+                named = (
+                    variable.name
+                    if variable.value_type == BOOL and value
+                    else f"{variable.name}={show(value)}"
+                )
                 yield named if len(self.in_cells) > 1 else show(value)
 
     def caption(self, step: Step, before: State, after: State, initial: State | None = None) -> str:
@@ -166,10 +211,19 @@ class Lanes:
 
     def _sent(self, trace: Trace, number: int, step: Step) -> int | None:
         """The number of the step that sent the message received by this one. None if it receives none, or one that left late, between two steps."""
-        for binder, (_, value) in zip(self.protocol.ir.action(step.action).parameters, step.arguments, strict=True):
+        for binder, (_, value) in zip(
+            self.protocol.ir.action(step.action).parameters, step.arguments, strict=True
+        ):
             match binder.domain:
                 case ir.SetDomain(set=ir.Read(variable=variable, keys=())):
-                    return next((i for i, state in enumerate(trace.states[:number]) if value in state[variable]), None)
+                    return next(
+                        (
+                            i
+                            for i, state in enumerate(trace.states[:number])
+                            if value in state[variable]
+                        ),
+                        None,
+                    )
         return None
 
 
@@ -185,10 +239,20 @@ def _users_code(place: ir.Place, what: str) -> Iterator[None]:
 
 def _sort_of_most(protocol: ir.ProtocolIR) -> SortType | None:
     """The sort that keys most variables. Unordered sorts come first, then the first of equals. None if no sort keys a variable."""
-    keys = Counter(key for v in protocol.variables if v.kind != "history" for key in dict.fromkeys(v.keys) if isinstance(key, SortType) and not key.position)
+    keys = Counter(
+        key
+        for v in protocol.variables
+        if v.kind != "history"
+        for key in dict.fromkeys(v.keys)
+        if isinstance(key, SortType) and not key.position
+    )
     return max(keys, key=lambda key: (not key.ordered, keys[key]), default=None)
 
 
 def _holds_messages(variable: ir.Variable) -> bool:
     """Whether a variable is a set of records, like the messages in a network."""
-    return isinstance(variable.type, SetType) and not isinstance(variable.type.of, SortType | EnumType) and variable.type.of != BOOL
+    return (
+        isinstance(variable.type, SetType)
+        and not isinstance(variable.type.of, SortType | EnumType)
+        and variable.type.of != BOOL
+    )

@@ -51,7 +51,10 @@ class _Lookups(ast.NodeTransformer):
         """Rewrite `any(...)` and `all(...)`: skip members that cannot change the result because of the first comparisons."""
         self.generic_visit(node)
         match node:
-            case ast.Call(func=ast.Name(id="any" | "all" as name), args=[ast.GeneratorExp(elt=test, generators=[*_, loop])]) if not loop.ifs:
+            case ast.Call(
+                func=ast.Name(id="any" | "all" as name),
+                args=[ast.GeneratorExp(elt=test, generators=[*_, loop])],
+            ) if not loop.ifs:
                 self._narrow(loop, test, name == "any")
         return node
 
@@ -64,14 +67,25 @@ class _Lookups(ast.NodeTransformer):
 
     def _narrow(self, loop: ast.comprehension, test: ast.expr, wanted: bool) -> None:
         match loop:
-            case ast.comprehension(target=ast.Name(id=member), iter=ast.Attribute(value=ast.Name(id="self"), attr=variable)) if variable in self.sets:
-                fields = dict(pair for pair in takewhile(bool, self._compared(test, wanted, member, str)) if pair)
+            case ast.comprehension(
+                target=ast.Name(id=member),
+                iter=ast.Attribute(value=ast.Name(id="self"), attr=variable),
+            ) if variable in self.sets:
+                fields = dict(
+                    pair
+                    for pair in takewhile(bool, self._compared(test, wanted, member, str))
+                    if pair
+                )
                 if fields:
                     self.count += 1
                     values = ", ".join(fields.values())
-                    loop.iter = ast.parse(f"self.{variable}.where({tuple(fields)}, ({values}))", mode="eval").body
+                    loop.iter = ast.parse(
+                        f"self.{variable}.where({tuple(fields)}, ({values}))", mode="eval"
+                    ).body
 
-    def _compared(self, test: ast.expr, wanted: bool, member: str, name: Callable[[str], str | None]) -> Iterator[tuple[str, str] | None]:
+    def _compared(
+        self, test: ast.expr, wanted: bool, member: str, name: Callable[[str], str | None]
+    ) -> Iterator[tuple[str, str] | None]:
         """The parts of a test in order: a field with the name of the value that it must have, or None for any other part.
 
         Args:
@@ -84,17 +98,32 @@ class _Lookups(ast.NodeTransformer):
             case ast.BoolOp(op=op, values=parts) if isinstance(op, ast.And) is wanted:
                 for part in parts:
                     yield from self._compared(part, wanted, member, name)
-            case ast.Call(func=ast.Attribute(value=ast.Name(id="self"), attr=helper), args=arguments):
+            case ast.Call(
+                func=ast.Attribute(value=ast.Name(id="self"), attr=helper), args=arguments
+            ):
                 method = self.methods[helper]
-                given = {p.arg: name(a.id) for p, a in zip(method.args.args[1:], arguments, strict=True) if isinstance(a, ast.Name)}
+                given = {
+                    p.arg: name(a.id)
+                    for p, a in zip(method.args.args[1:], arguments, strict=True)
+                    if isinstance(a, ast.Name)
+                }
                 match method.body:
                     case [ast.Expr(), ast.Return(value=ast.expr() as body)]:
                         yield from self._compared(body, wanted, member, given.get)
                     case _:
                         yield None
-            case ast.Compare(left=ast.Attribute(value=ast.Name(id=record), attr=field), ops=[ast.Eq() | ast.NotEq() as op], comparators=[ast.Name(id=value)]):
+            case ast.Compare(
+                left=ast.Attribute(value=ast.Name(id=record), attr=field),
+                ops=[ast.Eq() | ast.NotEq() as op],
+                comparators=[ast.Name(id=value)],
+            ):
                 other = name(value)
-                fixed = isinstance(op, ast.Eq) is wanted and name(record) == member and other is not None and other != member
+                fixed = (
+                    isinstance(op, ast.Eq) is wanted
+                    and name(record) == member
+                    and other is not None
+                    and other != member
+                )
                 yield (field, other) if fixed and other else None
             case _:
                 yield None

@@ -121,7 +121,14 @@ def _at_terminal(
     from rich.live import Live  # noqa: PLC0415  # as above
 
     # Results go to another stream, and only after the line has disappeared.
-    with Live(get_renderable=line, console=out, transient=True, auto_refresh=False, redirect_stdout=False, redirect_stderr=False) as display:
+    with Live(
+        get_renderable=line,
+        console=out,
+        transient=True,
+        auto_refresh=False,
+        redirect_stdout=False,
+        redirect_stderr=False,
+    ) as display:
         while not over.wait(_REFRESH):
             early.print_if_due(out)
             display.refresh()

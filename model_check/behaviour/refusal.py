@@ -13,7 +13,16 @@ from types import TracebackType
 from typing import Any
 
 from model_check.behaviour.evaluation import BOUNDLESS, guarded, in_scope, outcome
-from model_check.behaviour.explain import Focus, body_of, evaluate, narrow, parts_of, reads, shown_place, text_of
+from model_check.behaviour.explain import (
+    Focus,
+    body_of,
+    evaluate,
+    narrow,
+    parts_of,
+    reads,
+    shown_place,
+    text_of,
+)
 from spec.language import Map, NotEnabled, Protocol, Seq, SpecError, State, Step, Window, ir
 from spec.language.choices import initial_choices
 from spec.language.context import activate
@@ -59,14 +68,23 @@ def invalid_argument(protocol: Protocol, state: State, step: Step) -> Refusal | 
     boundless = dict.fromkeys(protocol.context.sizes, BOUNDLESS)
     for binder in act.parameters:
         if not in_scope(binder.type, chosen[binder.name], boundless):
-            raise TypeError(f"{protocol.ir.name}.{step.action}: `{binder.name}` must be of type {binder.type}; got {chosen[binder.name]!r}")
+            raise TypeError(
+                f"{protocol.ir.name}.{step.action}: `{binder.name}` must be of type {binder.type}; got {chosen[binder.name]!r}"
+            )
     for binder in act.parameters:
         if found := _outside(protocol, state, binder, chosen):
-            return Refusal(step, shown_place(act.place.file, act.place.line), found[0], values=((binder.name, show(chosen[binder.name])), *found[1]))
+            return Refusal(
+                step,
+                shown_place(act.place.file, act.place.line),
+                found[0],
+                values=((binder.name, show(chosen[binder.name])), *found[1]),
+            )
     return None
 
 
-def _outside(protocol: Protocol, state: State, binder: ir.Binder, chosen: dict[str, Any]) -> tuple[str, tuple[tuple[str, str], ...]] | None:
+def _outside(
+    protocol: Protocol, state: State, binder: ir.Binder, chosen: dict[str, Any]
+) -> tuple[str, tuple[tuple[str, str], ...]] | None:
     """The condition that an argument violates by lying outside its parameter's domain, with the values that show it."""
     value = chosen[binder.name]
     match binder.domain:
@@ -77,14 +95,22 @@ def _outside(protocol: Protocol, state: State, binder: ir.Binder, chosen: dict[s
                 found = tuple(chosen[n] for n in names)
                 held = held[found if len(found) > 1 else found[0]]
             where = f"self.{variable}[{', '.join(names)}]" if names else f"self.{variable}"
-            return None if value in held else (f"{binder.name} in {where}", tuple(_missing(value, held, where)))
+            return (
+                None
+                if value in held
+                else (f"{binder.name} in {where}", tuple(_missing(value, held, where)))
+            )
         case ir.QuorumDomain(sort=sort):
             system = protocol.context.quorums[sort.cls](protocol.context.sizes[sort.cls])
             numbers = frozenset(member.number for member in value)
             return None if numbers in system else (f"{binder.name} in quorums({sort})", ())
         case _:
             inside = in_scope(binder.type, value, protocol.context.sizes)
-            return None if inside else (f"{binder.name} in {binder.type}", (("scope", repr(protocol.scope)),))
+            return (
+                None
+                if inside
+                else (f"{binder.name} in {binder.type}", (("scope", repr(protocol.scope)),))
+            )
 
 
 def refusal(protocol: Protocol, state: State, step: Step) -> Refusal:
@@ -164,7 +190,11 @@ def false_helpers(protocol: Protocol, after: State, step: Step) -> list[Refusal]
     frame, found = protocol.frame(after), []
     values = [value for _, value in step.arguments]
     for helper in _conditions(type(protocol), step.action):  # type: ignore[arg-type]  # classes are hashable
-        body = None if getattr(frame, helper)(*values) else body_of(type(frame), helper, [frame, *values])
+        body = (
+            None
+            if getattr(frame, helper)(*values)
+            else body_of(type(frame), helper, [frame, *values])
+        )
         if body is not None:
             found.append(_at(step, narrow(body, False)))
     return found
@@ -176,8 +206,16 @@ def _conditions(protocol: type[Protocol], action: str) -> tuple[str, ...]:
     """The helpers of an action that take all of its parameters, and are true or false."""
     act = protocol.ir.action(action)
     types = [binder.type for binder in act.parameters]
-    helpers = dict.fromkeys(item.helper for item in ir.walk_all(act.body) if isinstance(item, ir.Call))
-    return tuple(h.name for h in helpers if hasattr(protocol, h.name) and [t for _, t in h.parameters] == types and h.body.type == BOOL)
+    helpers = dict.fromkeys(
+        item.helper for item in ir.walk_all(act.body) if isinstance(item, ir.Call)
+    )
+    return tuple(
+        h.name
+        for h in helpers
+        if hasattr(protocol, h.name)
+        and [t for _, t in h.parameters] == types
+        and h.body.type == BOOL
+    )
 
 
 def _explained(protocol: Protocol, step: Step, error: NotEnabled) -> Refusal:
@@ -187,22 +225,46 @@ def _explained(protocol: Protocol, step: Step, error: NotEnabled) -> Refusal:
     file = frame.f_code.co_filename
     names = {**frame.f_globals, **frame.f_locals}
     states = tuple(n for n, v in frame.f_locals.items() if isinstance(v, type(protocol)))
-    call = _expressions(module_tree(file)).get((position.lineno, position.colno, position.end_lineno, position.end_colno))
+    call = _expressions(module_tree(file)).get(
+        (position.lineno, position.colno, position.end_lineno, position.end_colno)
+    )
     place = shown_place(file, position.lineno or 0)
-    if isinstance(error, EmptyChannel) and isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute):
+    if (
+        isinstance(error, EmptyChannel)
+        and isinstance(call, ast.Call)
+        and isinstance(call.func, ast.Attribute)
+    ):
         keys = ", ".join(show(evaluate(key, names)) for key in call.args)
         return Refusal(step, place, f"a message in {text_of(call.func.value, file)}[{keys}]")
-    if isinstance(error, LeavesScope) or not isinstance(call, ast.Call) or names.get(getattr(call.func, "id", "")) is not require:
+    if (
+        isinstance(error, LeavesScope)
+        or not isinstance(call, ast.Call)
+        or names.get(getattr(call.func, "id", "")) is not require
+    ):
         text = text_of(call, file) if isinstance(call, ast.expr) else position.line or ""
-        return Refusal(step, place, f"{text} within the scope", values=(("reason", str(error)), ("scope", repr(protocol.scope))))
-    rule = next((str(k.value.value) for k in call.keywords if k.arg == "rule" and isinstance(k.value, ast.Constant)), "")
+        return Refusal(
+            step,
+            place,
+            f"{text} within the scope",
+            values=(("reason", str(error)), ("scope", repr(protocol.scope))),
+        )
+    rule = next(
+        (
+            str(k.value.value)
+            for k in call.keywords
+            if k.arg == "rule" and isinstance(k.value, ast.Constant)
+        ),
+        "",
+    )
     return _at(step, narrow(Focus(call.args[0], names, (), states, file), False), rule)
 
 
 def _at(step: Step, focus: Focus, rule: str = "") -> Refusal:
     """The refusal of a step by a false conjunct."""
     place = shown_place(focus.file, focus.node.lineno)
-    return Refusal(step, place, focus.failure, rule, focus.given, tuple(_values(focus).items()), focus)
+    return Refusal(
+        step, place, focus.failure, rule, focus.given, tuple(_values(focus).items()), focus
+    )
 
 
 @until_read_again
@@ -229,7 +291,9 @@ def _expressions(module: ast.Module) -> dict[tuple[int | None, ...], ast.expr]:
     found: dict[tuple[int | None, ...], ast.expr] = {}
     for node in ast.walk(module):
         if isinstance(node, ast.expr):
-            found.setdefault((node.lineno, node.col_offset, node.end_lineno, node.end_col_offset), node)
+            found.setdefault(
+                (node.lineno, node.col_offset, node.end_lineno, node.end_col_offset), node
+            )
     return found
 
 
@@ -251,14 +315,27 @@ def _row(read: ast.Subscript, focus: Focus) -> tuple[str, Any]:
     whole = evaluate(read.value, focus.names)
     if not fixed or not isinstance(whole, Map):
         return text_of(read.value, focus.file), whole
-    entries = {key: value for key, value in whole.items() if all(key[i] == wanted for i, wanted in fixed.items())}
-    return text_of(read, focus.file), Map({tuple(k for i, k in enumerate(key) if i not in fixed): value for key, value in entries.items()})
+    entries = {
+        key: value
+        for key, value in whole.items()
+        if all(key[i] == wanted for i, wanted in fixed.items())
+    }
+    return text_of(read, focus.file), Map(
+        {
+            tuple(k for i, k in enumerate(key) if i not in fixed): value
+            for key, value in entries.items()
+        }
+    )
 
 
 def _fields(focus: Focus) -> Iterator[ast.expr]:
     """The expressions that read a record's field, such as `m.term`."""
     for node in parts_of(focus.node):
-        if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name) and dataclasses.is_dataclass(focus.names.get(node.value.id)):
+        if (
+            isinstance(node, ast.Attribute)
+            and isinstance(node.value, ast.Name)
+            and dataclasses.is_dataclass(focus.names.get(node.value.id))
+        ):
             yield node
 
 
@@ -287,5 +364,10 @@ def _missing(value: Any, held: frozenset[Any], where: str) -> Iterator[tuple[str
     if not held or not dataclasses.is_dataclass(value):
         yield where, _short(held)
         return
-    nearest = min(sorted(held, key=sort_key), key=lambda other: sum(getattr(other, f.name) != getattr(value, f.name) for f in dataclasses.fields(value)))
+    nearest = min(
+        sorted(held, key=sort_key),
+        key=lambda other: sum(
+            getattr(other, f.name) != getattr(value, f.name) for f in dataclasses.fields(value)
+        ),
+    )
     yield f"nearest of the {len(held):,} in {where}", _short(nearest)

@@ -64,7 +64,11 @@ def false_values(step: Step, reason: Refusal) -> tuple[str, list[tuple[str, str]
     found = []
     for name, value in (() if focus is None else tuple(_compared(focus))) or reason.values:
         if name not in arguments:
-            named = re.sub(r"(?<=[\[( ])\w+(?=[\]),])", lambda key: arguments.get(key[0], key[0]), name.removeprefix("self."))
+            named = re.sub(
+                r"(?<=[\[( ])\w+(?=[\]),])",
+                lambda key: arguments.get(key[0], key[0]),
+                name.removeprefix("self."),
+            )
             found.append((named, value))
     return focus.denied if focus is not None else "", found
 
@@ -73,9 +77,18 @@ def _compared(focus: Focus) -> Iterator[tuple[str, str]]:
     """Both sides of each comparison in a condition, with their values. Nothing if the condition is about all or some elements of a set."""
     if any(isinstance(node, ast.comprehension) for node in parts_of(focus.node)):
         return
-    compared = (side for node in parts_of(focus.node) if isinstance(node, ast.Compare) for side in (node.left, *node.comparators))
+    compared = (
+        side
+        for node in parts_of(focus.node)
+        if isinstance(node, ast.Compare)
+        for side in (node.left, *node.comparators)
+    )
     # Leave out constants, such as `Role.LEADER` and `Set()`: they name only classes.
-    sides = {ast.unparse(s): s for s in compared if any(isinstance(n, ast.Name) and not callable(focus.names.get(n.id)) for n in parts_of(s))}
+    sides = {
+        ast.unparse(s): s
+        for s in compared
+        if any(isinstance(n, ast.Name) and not callable(focus.names.get(n.id)) for n in parts_of(s))
+    }
     yield from ((text, show(evaluate(side, focus.names))) for text, side in sides.items())
 
 
@@ -87,9 +100,20 @@ def _instead(after: State, allowed: State) -> Iterator[str]:
         if isinstance(value, frozenset):
             new = sorted(value - without, key=sort_key)
             yield from map(show, new)
-            missing = (member for member in sorted(without - value, key=sort_key) if type(member) not in {type(other) for other in new})
-            yield from (f"no {type(member).__name__ if is_dataclass(member) else show(member)}" for member in missing)
+            missing = (
+                member
+                for member in sorted(without - value, key=sort_key)
+                if type(member) not in {type(other) for other in new}
+            )
+            yield from (
+                f"no {type(member).__name__ if is_dataclass(member) else show(member)}"
+                for member in missing
+            )
         elif isinstance(value, Map):
-            yield from (f"{name}[{show(key)}] = {show(entry)}" for key, entry in value.items() if entry != without[key])
+            yield from (
+                f"{name}[{show(key)}] = {show(entry)}"
+                for key, entry in value.items()
+                if entry != without[key]
+            )
         else:
             yield f"{name} = {show(value)}"

@@ -14,7 +14,20 @@ from typing import Any
 from model_check.behaviour.evaluation import guarded
 from model_check.behaviour.lookups import with_lookups
 from model_check.behaviour.refusal import Refusal, invalid_argument, refusal
-from model_check.behaviour.run_values import ADDED, FOUND, WHOLE, Cells, Change, Entries, Members, SparseCells, changed_in_place, frozen, live, undo
+from model_check.behaviour.run_values import (
+    ADDED,
+    FOUND,
+    WHOLE,
+    Cells,
+    Change,
+    Entries,
+    Members,
+    SparseCells,
+    changed_in_place,
+    frozen,
+    live,
+    undo,
+)
 from model_check.behaviour.trace import Origin, Trace
 from spec.language import Map, NotEnabled, Protocol, State, Step, ir
 from spec.language.context import activate, active
@@ -40,7 +53,9 @@ class Run:
         if state is None:
             initial = protocol.initial_states()
             if len(initial) != 1:
-                raise ValueError(f"{protocol.ir.name} has {len(initial)} initial states: say in which one the run begins")
+                raise ValueError(
+                    f"{protocol.ir.name} has {len(initial)} initial states: say in which one the run begins"
+                )
             (state,) = initial
         self._journal: list[Change] = []
         self._taken: list[tuple[str, tuple[Any, ...]]] = []
@@ -60,16 +75,24 @@ class Run:
                 self._held[name] = Cells(name, note, value.items())
             else:
                 self._held[name] = Members(name, note, value) if name in in_place else live(value)
-        self._parameters = {a.name: tuple(b.name for b in a.parameters) for a in protocol.ir.actions}
+        self._parameters = {
+            a.name: tuple(b.name for b in a.parameters) for a in protocol.ir.actions
+        }
         activate(protocol.context)
-        self._domains = {a.name: [_domain(b.domain) for b in a.parameters] for a in protocol.ir.actions}
+        self._domains = {
+            a.name: [_domain(b.domain) for b in a.parameters] for a in protocol.ir.actions
+        }
 
     def take(self, action: str, *arguments: Any) -> bool:
         """Take one step. Returns False, and keeps the state, if the step is not enabled.
 
         Raises TypeError if an argument has the wrong type, and SpecError if the step evaluates an expression without a value.
         """
-        if not self._fits(action, arguments) and invalid_argument(self.protocol, self.state, self._step(action, arguments)) is not None:
+        if (
+            not self._fits(action, arguments)
+            and invalid_argument(self.protocol, self.state, self._step(action, arguments))
+            is not None
+        ):
             return False
         mark, before = len(self._journal), self._held.copy()
         activate(self.protocol.context)
@@ -86,7 +109,9 @@ class Run:
 
     def take_all(self, steps: Iterable[Step]) -> bool:
         """Take steps up to the first that is not enabled. Returns whether all were taken."""
-        return all(self.take(step.action, *(value for _, value in step.arguments)) for step in steps)
+        return all(
+            self.take(step.action, *(value for _, value in step.arguments)) for step in steps
+        )
 
     def _take_whole(self, step: Step) -> bool:
         """Take a step from a copy of the whole state. This repeats an error of the spec and finds its place."""
@@ -108,7 +133,11 @@ class Run:
         for (cls, size, domain), value in zip(domains, arguments):  # noqa: B905  # as many, see above
             if type(value) is not cls and cls is not object:
                 return False
-            if not (0 <= (value.number if isinstance(value, Sort) else value) < size if size else domain is None or value in domain):
+            if not (
+                0 <= (value.number if isinstance(value, Sort) else value) < size
+                if size
+                else domain is None or value in domain
+            ):
                 return False
         return True
 
@@ -204,20 +233,35 @@ class Run:
         A long run has sent too many messages to show. Of a large set, the states have only those that these steps send or receive.
         """
         steps, lines, marks = self.steps[-most:], self.lines[-most:], self.marks()[-most - 1 :]
-        large = {name for name, v in self._held.items() if isinstance(v, Members) and len(v) > _LARGE_SET}
-        messages = {member for _, _, member in self.put(marks[0])} | {value for step in steps for _, value in step.arguments}
+        large = {
+            name for name, v in self._held.items() if isinstance(v, Members) and len(v) > _LARGE_SET
+        }
+        messages = {member for _, _, member in self.put(marks[0])} | {
+            value for step in steps for _, value in step.arguments
+        }
         states = []
         for mark in reversed(marks):
             self.back(mark)
-            held = (frozenset(m for m in messages if m in v) if name in large else frozen(v) for name, v in self._held.items())
+            held = (
+                frozenset(m for m in messages if m in v) if name in large else frozen(v)
+                for name, v in self._held.items()
+            )
             states.append(State(tuple(self._held), tuple(held)))
         states.reverse()
-        return Trace(Origin.of(self.protocol), states[0], tuple(zip(steps, states[1:], strict=True)), lines=tuple(lines))
+        return Trace(
+            Origin.of(self.protocol),
+            states[0],
+            tuple(zip(steps, states[1:], strict=True)),
+            lines=tuple(lines),
+        )
 
     def steps_since(self, mark: int) -> list[Step]:
         """The steps taken since a mark."""
         count = sum(change is _STEP_ENDS for change in self._journal[mark:])
-        return [self._step(action, arguments) for action, arguments in self._taken[len(self._taken) - count :]]
+        return [
+            self._step(action, arguments)
+            for action, arguments in self._taken[len(self._taken) - count :]
+        ]
 
     def mark(self) -> int:
         """The present position, for `back`."""
@@ -272,10 +316,14 @@ class Run:
 
     def _step(self, action: str, arguments: tuple[Any, ...]) -> Step:
         if action not in self._parameters:
-            raise ValueError(f"{self.protocol.ir.name} has no action `{action}`; its actions are {', '.join(self._parameters)}")
+            raise ValueError(
+                f"{self.protocol.ir.name} has no action `{action}`; its actions are {', '.join(self._parameters)}"
+            )
         names = self._parameters[action]
         if len(names) != len(arguments):
-            raise TypeError(f"{self.protocol.ir.name}.{action} takes {', '.join(names) or 'no arguments'}; got {len(arguments)} arguments")
+            raise TypeError(
+                f"{self.protocol.ir.name}.{action} takes {', '.join(names) or 'no arguments'}; got {len(arguments)} arguments"
+            )
         return Step(action, tuple(zip(names, arguments, strict=True)))
 
 
@@ -299,7 +347,11 @@ def _domain(domain: ir.Domain) -> tuple[type, int, Container[Any] | None]:
         case ir.QuorumDomain(sort=SortType(cls=cls)):
             return frozenset, 0, frozenset(quorums(cls))
         case ir.SubsetDomain(sort=SortType(cls=cls)):
-            return frozenset, 0, _Subsets(frozenset(elements(cls, min(active().sizes[cls], _LARGE_SET))))
+            return (
+                frozenset,
+                0,
+                _Subsets(frozenset(elements(cls, min(active().sizes[cls], _LARGE_SET)))),
+            )
         case ir.SetDomain():
             return object, 0, None  # the action's own guard checks that the value is in the set
         case _:

@@ -54,7 +54,9 @@ class Entries(Seq[Any, Any]):
     def __eq__(self, other: object) -> bool:
         if isinstance(other, Entries) and other._length != self._length:
             return False
-        return isinstance(other, Seq) and (self is other or list(self.entries) == list(other.entries))
+        return isinstance(other, Seq) and (
+            self is other or list(self.entries) == list(other.entries)
+        )
 
     def _longer(self, more: Iterable[Any]) -> Entries:
         held = self.entries
@@ -64,7 +66,9 @@ class Entries(Seq[Any, Any]):
     def append(self, entry: Any) -> Entries:
         """The sequence with one more entry. Raises LeavesScope if it is as long as the scope allows."""
         if self._length >= active().sizes[self.index]:
-            raise LeavesScope(f"a sequence of {self._length} entries is as long as the scope allows")
+            raise LeavesScope(
+                f"a sequence of {self._length} entries is as long as the scope allows"
+            )
         return self._longer((entry,))
 
     def window(self, after: Any, last: Any) -> Window[Any, Any]:
@@ -196,7 +200,11 @@ def frozen(value: Any) -> Any:
             return frozenset(value)
         case Cells():
             entries = {key: frozen(entry) for key, entry in value.items()}
-            found = SparseMap(entries, value.default) if isinstance(value, SparseCells) else Map(entries)
+            found = (
+                SparseMap(entries, value.default)
+                if isinstance(value, SparseCells)
+                else Map(entries)
+            )
             found.freeze()
             return found
         case _:
@@ -228,6 +236,12 @@ def changed_in_place(cls: type[Protocol]) -> frozenset[str]:
     Actions only test and change these sets. No action stores such a set under another name, where it would change together with the variable.
     """
     nodes = ir.walk_all(cls.ir.actions)
-    parts = [(node, part) for node in nodes for part in ir.children(node)] + [(n, n.helper.body) for n in nodes if isinstance(n, ir.Call)]
-    kept = {p.variable for n, p in parts if isinstance(p, ir.Read) and isinstance(p.type, SetType) and not isinstance(n, _LOOKS)}
+    parts = [(node, part) for node in nodes for part in ir.children(node)] + [
+        (n, n.helper.body) for n in nodes if isinstance(n, ir.Call)
+    ]
+    kept = {
+        p.variable
+        for n, p in parts
+        if isinstance(p, ir.Read) and isinstance(p.type, SetType) and not isinstance(n, _LOOKS)
+    }
     return frozenset(v.name for v in cls.ir.variables if isinstance(v.type, SetType)) - kept

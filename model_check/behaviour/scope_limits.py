@@ -14,7 +14,9 @@ LARGEST_WITH_QUORUMS = 24
 def searchable(spec: Protocol | type[Protocol], scope: Scope | None = None) -> Protocol:
     """A protocol, or a class at a scope. Raises ScopeError if its subsets cannot be listed."""
     if not issubclass(spec if isinstance(spec, type) else type(spec), Protocol):
-        raise IonianError(f"{spec!r} is not a spec; give a subclass of Protocol, or an object of one")
+        raise IonianError(
+            f"{spec!r} is not a spec; give a subclass of Protocol, or an object of one"
+        )
     refresh(spec)
     given = spec.scope if isinstance(spec, Protocol) else scope or spec.default_scope or Scope()
     systems = spec.quorum_systems if isinstance(spec, Protocol) else {}
@@ -22,7 +24,10 @@ def searchable(spec: Protocol | type[Protocol], scope: Scope | None = None) -> P
         size = given.sizes.get(name, 0)
         if size <= LARGEST_WITH_QUORUMS:
             continue
-        votes = sort.name in ir.sorts_with_quorums(spec.ir) and systems.get(name, majorities) is majorities
+        votes = (
+            sort.name in ir.sorts_with_quorums(spec.ir)
+            and systems.get(name, majorities) is majorities
+        )
         if votes or sort.name in ir.sorts_with_subsets(spec.ir):
             limit = f"the greatest number is {LARGEST_WITH_QUORUMS}"
             raise ScopeError(f"Scope({name}={size}) is too large for any search; {limit}")

@@ -52,12 +52,16 @@ class _Importer:
         self.texts: dict[Path, bytes] = {}
         self.names: list[str] = []
 
-    def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
+    def find_spec(
+        self, name: str, path: Sequence[str] | None, target: ModuleType | None = None
+    ) -> ModuleSpec | None:
         """Python's own answer, with another loader. None leaves a library to Python."""
         found = PathFinder.find_spec(name, path, target)
         if found is None or name.partition(".")[0] in OWN_PACKAGES:
             return None
-        if found.origin is None and not any(map(is_library, found.submodule_search_locations or ())):
+        if found.origin is None and not any(
+            map(is_library, found.submodule_search_locations or ())
+        ):
             self.names.append(name)  # a folder without `__init__.py`
         if not isinstance(found.loader, SourceFileLoader) or is_library(found.loader.path):
             return None
@@ -114,7 +118,9 @@ def _importing(folder: Path, package: Path | None) -> Iterator[_Importer]:
         for entry in (str(folder), *above):
             with suppress(ValueError):
                 sys.path.remove(entry)
-        _imported.update({name: sys.modules[name] for name in importer.names if name in sys.modules})
+        _imported.update(
+            {name: sys.modules[name] for name in importer.names if name in sys.modules}
+        )
 
 
 def _forget_names(package: Path | None) -> None:
@@ -147,7 +153,9 @@ def _execute(name: str, path: Path, importer: _Importer) -> ModuleType:
 def _relative_levels(path: Path) -> int:
     """The most dots in a `from . import` of a file."""
     tree = tree_of_text(str(path), read_text(str(path)))
-    return max((node.level for node in top_level(tree) if isinstance(node, ast.ImportFrom)), default=0)
+    return max(
+        (node.level for node in top_level(tree) if isinstance(node, ast.ImportFrom)), default=0
+    )
 
 
 def _package_root(path: Path, levels: int) -> Path | None:
@@ -165,7 +173,11 @@ def _name_in_package(path: Path, root: Path, importer: _Importer) -> str:
     inner = path.relative_to(root).with_suffix("").parts
     with suppress(ImportError, ValueError):
         found = importlib.util.find_spec(root.name) if root.name.isidentifier() else None
-        if found and list(found.submodule_search_locations or ()) == [str(root)] and root.name not in sys.modules:
+        if (
+            found
+            and list(found.submodule_search_locations or ()) == [str(root)]
+            and root.name not in sys.modules
+        ):
             return ".".join((root.name, *inner))
     name = _spare_name(root)
     importer.names.append(name)

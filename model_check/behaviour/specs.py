@@ -47,7 +47,11 @@ SHIPPED = tuple(name for group in GROUPS.values() for name in group)
 def find_protocol(reference: str) -> type[Protocol]:
     """The protocol that SPEC names: a shipped one, or `path/to/file.py:Class`. `:Class` may be left out if the file has only one."""
     where, name = _located(reference)
-    found = _only(_load(where), name, str(where)) if isinstance(where, Path) else _only(importlib.import_module(where), "", reference)
+    found = (
+        _only(_load(where), name, str(where))
+        if isinstance(where, Path)
+        else _only(importlib.import_module(where), "", reference)
+    )
     refresh(found)
     return found
 
@@ -55,26 +59,42 @@ def find_protocol(reference: str) -> type[Protocol]:
 def file_of(reference: str) -> Path:
     """The file of SPEC. It is not read, so it may have errors."""
     where, _ = _located(reference)
-    return where.resolve() if isinstance(where, Path) else Path(spec.__file__).parents[1] / f"{where.replace('.', '/')}.py"
+    return (
+        where.resolve()
+        if isinstance(where, Path)
+        else Path(spec.__file__).parents[1] / f"{where.replace('.', '/')}.py"
+    )
 
 
 def _located(reference: str) -> tuple[Path | str, str]:
     """The user's file or the name of the shipped module, and the name of the class if SPEC has one."""
-    path, _, name = reference.rpartition(":") if ":" in reference and not reference.endswith(".py") else (reference, "", "")
+    path, _, name = (
+        reference.rpartition(":")
+        if ":" in reference and not reference.endswith(".py")
+        else (reference, "", "")
+    )
     shipped = reference.replace("_", "-") in SHIPPED
     if path.endswith(".py") or os.sep in path or (not shipped and Path(path).exists()):
         if Path(path).is_dir() and Path(path).parent.name == "impl":
-            raise SpecError(f"{path} is an implementation, not a spec; check it with `ionian refine impl {Path(path).name}`")
+            raise SpecError(
+                f"{path} is an implementation, not a spec; check it with `ionian refine impl {Path(path).name}`"
+            )
         if Path(path).is_dir():
-            raise SpecError(f"{Path(path)} is a folder; name a file in it: {Path(path, 'my_protocol.py')}")
+            raise SpecError(
+                f"{Path(path)} is a folder; name a file in it: {Path(path, 'my_protocol.py')}"
+            )
         if not Path(path).is_file():
-            raise SpecError(f"there is no file {path}; check the path, or see `ionian list` for the specs that come with Ionian")
+            raise SpecError(
+                f"there is no file {path}; check the path, or see `ionian list` for the specs that come with Ionian"
+            )
         return Path(path), name
     if not shipped:
         known = f"the specs are {', '.join(SHIPPED)}; for one of your own, write path/to/file.py"
         raise SpecError(f"unknown spec `{reference}`; {known}{did_you_mean(reference, SHIPPED)}")
     module = reference.replace("-", "_")
-    return f"spec.{module}.protocol" if Path(spec.__file__).with_name(module).is_dir() else f"spec.{module}", ""
+    return f"spec.{module}.protocol" if Path(spec.__file__).with_name(
+        module
+    ).is_dir() else f"spec.{module}", ""
 
 
 def _load(path: Path) -> Any:
@@ -90,10 +110,27 @@ def _load(path: Path) -> Any:
     except IonianError:
         raise
     except SyntaxError as error:
-        raise SpecError(f"Python syntax error: {error.msg}", error.filename or str(path), error.lineno or 1, error.offset or 1) from None
+        raise SpecError(
+            f"Python syntax error: {error.msg}",
+            error.filename or str(path),
+            error.lineno or 1,
+            error.offset or 1,
+        ) from None
     except (Exception, SystemExit) as error:
-        line = next((frame.lineno or 0 for frame in reversed(traceback.extract_tb(error.__traceback__)) if frame.filename == str(path.resolve())), 0)
-        raise SpecError(f"this file cannot be imported: {type(error).__name__}: {error}{_taken_name(error)}", str(path), line, 1) from None
+        line = next(
+            (
+                frame.lineno or 0
+                for frame in reversed(traceback.extract_tb(error.__traceback__))
+                if frame.filename == str(path.resolve())
+            ),
+            0,
+        )
+        raise SpecError(
+            f"this file cannot be imported: {type(error).__name__}: {error}{_taken_name(error)}",
+            str(path),
+            line,
+            1,
+        ) from None
 
 
 def _taken_name(error: BaseException) -> str:
@@ -106,7 +143,11 @@ def _taken_name(error: BaseException) -> str:
 
 def _only(module: Any, name: str, where: str) -> type[Protocol]:
     """The protocol of this name in a module. Without a name, its only one."""
-    bound = {key: c for key, c in vars(module).items() if isinstance(c, type) and issubclass(c, Protocol) and c is not Protocol}
+    bound = {
+        key: c
+        for key, c in vars(module).items()
+        if isinstance(c, type) and issubclass(c, Protocol) and c is not Protocol
+    }
     if name in bound:
         return bound[name]
     # A class goes by its own name, unless the file has given that to another one.
@@ -116,7 +157,11 @@ def _only(module: Any, name: str, where: str) -> type[Protocol]:
     if not classes:
         raise SpecError(f"{where} has no protocol; write one: class MyProtocol(Protocol)")
     if name and name not in classes:
-        raise SpecError(f"{where} has no protocol `{name}`; {nearest_or(name, classes, f'it has {names}')}")
+        raise SpecError(
+            f"{where} has no protocol `{name}`; {nearest_or(name, classes, f'it has {names}')}"
+        )
     if not name and len(classes) > 1:
-        raise SpecError(f"{where} has {len(classes)} protocols: {names}; name one: {where}:{next(iter(classes))}")
+        raise SpecError(
+            f"{where} has {len(classes)} protocols: {names}; name one: {where}:{next(iter(classes))}"
+        )
     return classes[name] if name else next(iter(classes.values()))

@@ -31,11 +31,22 @@ class Origin:
     @classmethod
     def of(cls, protocol: Protocol) -> Origin:
         """The origin of a protocol's traces."""
-        return cls(spec_reference(type(protocol)), protocol.scope, tuple(sorted(protocol.without)), quorum_texts(protocol), protocol)
+        return cls(
+            spec_reference(type(protocol)),
+            protocol.scope,
+            tuple(sorted(protocol.without)),
+            quorum_texts(protocol),
+            protocol,
+        )
 
     def to_json(self) -> dict[str, Any]:
         """The origin as JSON values. Every result begins with them."""
-        return {"spec": self.spec, "scope": dict(self.scope.sizes), "quorums": dict(self.quorums), "without": list(self.without)}
+        return {
+            "spec": self.spec,
+            "scope": dict(self.scope.sizes),
+            "quorums": dict(self.quorums),
+            "without": list(self.without),
+        }
 
     def arguments(self) -> list[str]:
         """The origin as arguments of the command line."""
@@ -83,13 +94,19 @@ class Trace:
     def until(self, step: int) -> Trace:
         """The trace up to a step. Raises IonianError if the trace is shorter."""
         if not 0 <= step <= len(self.steps):
-            raise IonianError(f"step {step} is not in the trace: it has steps 1 to {len(self.steps)} (0 is the initial state)")
+            raise IonianError(
+                f"step {step} is not in the trace: it has steps 1 to {len(self.steps)} (0 is the initial state)"
+            )
         return Trace(self.origin, self.initial, self.steps[:step])
 
 
 def short(result: Any) -> str:
     """The `repr` of a result: what was checked, and the verdict. `to_json` has the rest."""
-    found = f"{result.verdict}, {result.property}" if getattr(result, "property", "") else result.verdict
+    found = (
+        f"{result.verdict}, {result.property}"
+        if getattr(result, "property", "")
+        else result.verdict
+    )
     return f"{type(result).__name__}({shlex.join(result.origin.arguments())}: {found})"
 
 
@@ -126,11 +143,21 @@ def quorum_texts(protocol: Protocol) -> tuple[tuple[str, str], ...]:
     for name, system in sorted(protocol.quorum_systems.items()):
         size = protocol.scope.sizes[name]
         if system is not majorities and tuple(sets := system(size)) != majorities(size):
-            found.append((name, "explicit:" + "/".join(",".join(str(i + 1) for i in sorted(q)) for q in sets)))
+            found.append(
+                (
+                    name,
+                    "explicit:" + "/".join(",".join(str(i + 1) for i in sorted(q)) for q in sets),
+                )
+            )
     return tuple(found)
 
 
-def replay_path(protocol: Protocol, path: Sequence[int], starts: Sequence[State] | None = None, seen: Callable[[State], State] = lambda state: state) -> Trace:
+def replay_path(
+    protocol: Protocol,
+    path: Sequence[int],
+    starts: Sequence[State] | None = None,
+    seen: Callable[[State], State] = lambda state: state,
+) -> Trace:
     """The trace for the path of a search (see `Violation`). It begins at one of `starts`, by default the initial states.
 
     `seen` turns a state into the one that the search used, without dead messages. The positions in the path refer to its steps. Raises
@@ -138,13 +165,17 @@ def replay_path(protocol: Protocol, path: Sequence[int], starts: Sequence[State]
     """
     starts = starts or protocol.initial_states()
     if not path or not 0 <= path[0] < len(starts):
-        raise InternalError(f"internal error: path {list(path)} starts at none of the {len(starts)} initial states; please report it with the command")
+        raise InternalError(
+            f"internal error: path {list(path)} starts at none of the {len(starts)} initial states; please report it with the command"
+        )
     steps = []
     state, shown = starts[path[0]], seen(starts[path[0]])
     for number, position in enumerate(path[1:], start=1):
         enabled = list(successors(protocol, shown))
         if not 0 <= position < len(enabled):
-            raise InternalError(f"internal error: step {number} of path {list(path)} is not enabled under CPython; please report it with the command")
+            raise InternalError(
+                f"internal error: step {number} of path {list(path)} is not enabled under CPython; please report it with the command"
+            )
         step, shown = enabled[position][0], seen(enabled[position][1])
         state = protocol.step(state, step)
         steps.append((step, state))

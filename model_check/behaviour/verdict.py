@@ -26,8 +26,12 @@ Explainer: TypeAlias = Callable[..., Explanation]
 """A function like `explain`."""
 
 EXIT_STATUS = {
-    **dict.fromkeys(("holds", "no violation found", "proved", "conforms", "valid", "linearizable"), 0),
-    **dict.fromkeys(("violated", "refuted", "diverges", "differs", "invalid", "not_linearizable"), 1),
+    **dict.fromkeys(
+        ("holds", "no violation found", "proved", "conforms", "valid", "linearizable"), 0
+    ),
+    **dict.fromkeys(
+        ("violated", "refuted", "diverges", "differs", "invalid", "not_linearizable"), 1
+    ),
     **dict.fromkeys(("inconclusive", "not_proved", "partly_proved", "undecided"), 3),
 }
 """The exit status of every command, by its verdict. 2 is a usage error, or a file or spec that cannot be read."""
@@ -74,7 +78,9 @@ class Bounds:
     """The only actions that were taken; empty for all."""
 
     def __bool__(self) -> bool:
-        return bool(self.constraints or self.actions) or self.max_depth is not None or bool(self.start)
+        return (
+            bool(self.constraints or self.actions) or self.max_depth is not None or bool(self.start)
+        )
 
 
 @dataclass(kw_only=True, repr=False)
@@ -96,7 +102,13 @@ class EngineResult(Judged):
     @property
     def verdict(self) -> Verdict:
         """The verdict, within the scope and the bounds of the search."""
-        return "violated" if self.trace is not None else "inconclusive" if self.stopped or self.objection else "holds"
+        return (
+            "violated"
+            if self.trace is not None
+            else "inconclusive"
+            if self.stopped or self.objection
+            else "holds"
+        )
 
     def grounds(self) -> Grounds | None:
         """What the engine did, for the gate. None for a result that no engine has made."""
@@ -137,7 +149,11 @@ class EngineResult(Judged):
     def select(self, *names: str, **more: object) -> dict[str, Any]:
         """The origin, the named attributes, the caveats, then `more`, as JSON values."""
         names = (*names, "caveats")
-        return {**self.origin.to_json(), **{name: as_json(getattr(self, name)) for name in names}, **as_json(more)}
+        return {
+            **self.origin.to_json(),
+            **{name: as_json(getattr(self, name)) for name in names},
+            **as_json(more),
+        }
 
     @property
     def property(self) -> str:
@@ -151,7 +167,10 @@ def as_json(value: Any) -> Any:
         case State():
             return itf.encode_state(value, bigint=False)
         case Step():
-            return {"action": value.action, "arguments": {name: itf.encode(v, bigint=False) for name, v in value.arguments}}
+            return {
+                "action": value.action,
+                "arguments": {name: itf.encode(v, bigint=False) for name, v in value.arguments},
+            }
         case Trace():
             first = {"action": None, "arguments": {}, "state": as_json(value.initial)}
             steps = [{**as_json(step), "state": as_json(state)} for step, state in value.steps]
@@ -159,7 +178,13 @@ def as_json(value: Any) -> Any:
                 step["repeats"] = True
             return [first, *steps]
         case Explanation():
-            return {**{name: as_json(getattr(value, name)) for name in ("place", "conjunct", "conjunct_place", "given")}, "values": dict(value.values)}
+            return {
+                **{
+                    name: as_json(getattr(value, name))
+                    for name in ("place", "conjunct", "conjunct_place", "given")
+                },
+                "values": dict(value.values),
+            }
         case Mapping():
             return {name: as_json(v) for name, v in value.items()}
         case tuple() | list():
@@ -172,13 +197,19 @@ def as_json(value: Any) -> Any:
             return value
 
 
-def resolve_names(protocol: Protocol, kind: str, wanted: str | tuple[str, ...], *more: str) -> tuple[str, ...]:
+def resolve_names(
+    protocol: Protocol, kind: str, wanted: str | tuple[str, ...], *more: str
+) -> tuple[str, ...]:
     """The names of constraints or properties as the spec writes them. Hyphens may replace underscores. `more` are allowed besides the spec's own.
 
     Raises SpecError for an unknown name.
     """
     wanted = (wanted,) if isinstance(wanted, str) else wanted
-    known = tuple(p.name for p in protocol.ir.of_kind("constraint")) if kind == "constraint" else properties_of(protocol)
+    known = (
+        tuple(p.name for p in protocol.ir.of_kind("constraint"))
+        if kind == "constraint"
+        else properties_of(protocol)
+    )
     found = tuple(present_name(name.replace("-", "_"), known) for name in wanted)
     for name in found:
         refuse_switched_off(protocol, name)
@@ -188,14 +219,19 @@ def resolve_names(protocol: Protocol, kind: str, wanted: str | tuple[str, ...], 
 
 def properties_of(protocol: Protocol | type[Protocol]) -> tuple[str, ...]:
     """The names of all properties that must hold in a protocol."""
-    return (TYPE_INVARIANT, *(p.name for p in protocol.ir.properties if p.kind in ("invariant", "action_property")))
+    return (
+        TYPE_INVARIANT,
+        *(p.name for p in protocol.ir.properties if p.kind in ("invariant", "action_property")),
+    )
 
 
 def check_names(what: str, wanted: tuple[str, ...], known: tuple[str, ...]) -> None:
     """Raise SpecError for an unknown name."""
     for name in wanted:
         if name not in known:
-            raise SpecError(f"{what} `{name}` is unknown; there is {', '.join(known) or 'none'}{did_you_mean(name, known)}")
+            raise SpecError(
+                f"{what} `{name}` is unknown; there is {', '.join(known) or 'none'}{did_you_mean(name, known)}"
+            )
 
 
 def words_of_start(start: Trace | None, source: str = "a given trace") -> str:
@@ -214,8 +250,12 @@ def confirm(
 
     explanation = violation(protocol, name, trace, explain_confirmed)
     if explanation is None:
-        where = f"after {len(trace.steps)} steps" if trace.loop is None else "by an endless behaviour"
-        raise EngineError(f"internal error: the engine reports `{name}` violated {where}, CPython finds it true; please report it")
+        where = (
+            f"after {len(trace.steps)} steps" if trace.loop is None else "by an endless behaviour"
+        )
+        raise EngineError(
+            f"internal error: the engine reports `{name}` violated {where}, CPython finds it true; please report it"
+        )
     return replace(trace, violates=name), explanation
 
 

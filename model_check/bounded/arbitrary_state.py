@@ -6,8 +6,31 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from model_check.bounded.circuit import FALSE, Literal
-from model_check.bounded.values import Element, Entries, Mask, Optional, Record, Slots, Table, Truth, Value, Variables
-from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType, closure
+from model_check.bounded.values import (
+    Element,
+    Entries,
+    Mask,
+    Optional,
+    Record,
+    Slots,
+    Table,
+    Truth,
+    Value,
+    Variables,
+)
+from spec.language.types import (
+    BoolType,
+    EnumType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+    closure,
+)
 
 if TYPE_CHECKING:
     from model_check.bounded.steps import Encoder
@@ -32,7 +55,11 @@ class Arbitrary:
     def bounded(self) -> tuple[str, ...]:
         """The variables with sets that `slots` limits."""
         variables, small = self.encoder.protocol.ir.variables, self.encoder.domains.small
-        return tuple(v.name for v in variables if any(isinstance(t, SetType) and not small(t.of) for t in closure([v.type])))
+        return tuple(
+            v.name
+            for v in variables
+            if any(isinstance(t, SetType) and not small(t.of) for t in closure([v.type]))
+        )
 
     def value(self, type_: Type) -> Value:
         """An arbitrary value of a type."""
@@ -67,6 +94,10 @@ class Arbitrary:
         domains, capacity = self.encoder.domains, self.encoder.domains.capacity(type_)
         beyond = domains.size(type_.index) - capacity - 1
         last = self._element(capacity + 1, beyond)
-        after = self._element(capacity + 1, beyond) if isinstance(type_, WindowType) else domains.element(type_.index, 0)
+        after = (
+            self._element(capacity + 1, beyond)
+            if isinstance(type_, WindowType)
+            else domains.element(type_.index, 0)
+        )
         self.valid.append(-self.encoder.algebra.less(last, after))
         return Entries(after, last, tuple(self.value(type_.of) for _ in range(capacity)))

@@ -20,7 +20,14 @@ from model_check.behaviour.nesting import blaming_nesting
 from model_check.behaviour.refusal import no_initial_state
 from model_check.behaviour.spec_caveats import unasked
 from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import Bounds, EngineError, EngineResult, confirm, resolve_names, words_of_start
+from model_check.behaviour.verdict import (
+    Bounds,
+    EngineError,
+    EngineResult,
+    confirm,
+    resolve_names,
+    words_of_start,
+)
 from model_check.behaviour.wording import counted
 from model_check.bounded.circuit import TRUE, Answer, Literal, Solver
 from model_check.bounded.steps import Encoder
@@ -100,9 +107,26 @@ class BmcResult(EngineResult):
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
         bounds = {"constraints": self.bounds.constraints, "start": self.bounds.start}
-        names = ("verdict", "stopped", "max_depth", "depth", "explanation", "trace", "seconds", "depth_seconds", "clauses")
+        names = (
+            "verdict",
+            "stopped",
+            "max_depth",
+            "depth",
+            "explanation",
+            "trace",
+            "seconds",
+            "depth_seconds",
+            "clauses",
+        )
         grounds = ("properties", "not_checked", "cross_check", "objection")
-        return self.select(*names, *grounds, engine="bmc", bounds=bounds, symmetry=self.ordered_sorts, property=self.property or None)
+        return self.select(
+            *names,
+            *grounds,
+            engine="bmc",
+            bounds=bounds,
+            symmetry=self.ordered_sorts,
+            property=self.property or None,
+        )
 
 
 def bmc(
@@ -123,7 +147,9 @@ def bmc(
     """
     refresh(protocol)
     if depth < 0 or (timeout is not None and timeout <= 0):
-        raise IonianError(f"depth must be at least 0, and timeout more than 0 seconds; got depth={depth}, timeout={timeout}")
+        raise IonianError(
+            f"depth must be at least 0, and timeout more than 0 seconds; got depth={depth}, timeout={timeout}"
+        )
     bounds = resolve_names(protocol, "constraint", constraints)
     chosen = _chosen(protocol, properties)
 
@@ -167,19 +193,33 @@ class _Search:
     """One search, depth by depth."""
 
     def __init__(
-        self, protocol: Protocol, depth: int, constraints: tuple[str, ...], properties: tuple[ir.Property, ...], start: Trace | None, timeout: float | None
+        self,
+        protocol: Protocol,
+        depth: int,
+        constraints: tuple[str, ...],
+        properties: tuple[ir.Property, ...],
+        start: Trace | None,
+        timeout: float | None,
     ) -> None:
         self.protocol, self.start = protocol, start
         self.began = time.monotonic()
         self.encoder = Encoder(protocol)
-        self.solver = Solver(self.encoder.circuit, None if timeout is None else self.began + timeout)
+        self.solver = Solver(
+            self.encoder.circuit, None if timeout is None else self.began + timeout
+        )
         self.precedence = Precedence(self.encoder)
         self.properties = sorted(properties, key=lambda p: not p.on_step)
         self.constraints = [p for p in protocol.ir.of_kind("constraint") if p.name in constraints]
         self.unrolling = Unrolling(protocol, self.encoder, self._begin())
-        self.found = BmcResult(origin=Origin.of(protocol), max_depth=depth, bounds=Bounds(constraints, None, words_of_start(start)))
+        self.found = BmcResult(
+            origin=Origin.of(protocol),
+            max_depth=depth,
+            bounds=Bounds(constraints, None, words_of_start(start)),
+        )
         self.found.properties = tuple(p.name for p in properties if depth or not p.on_step)
-        self.found.not_checked = tuple(p.name for p in properties if p.name not in self.found.properties)
+        self.found.not_checked = tuple(
+            p.name for p in properties if p.name not in self.found.properties
+        )
 
     def _begin(self) -> Variables:
         if self.start is not None:
@@ -206,11 +246,19 @@ class _Search:
     def _cross_check(self) -> None:
         """Let CPython search within the same scope and bounds."""
         found = self.found
-        claim = Claim(found.properties, found.bounds.constraints, found.max_depth, self.start, of_one_scope=True)
+        claim = Claim(
+            found.properties,
+            found.bounds.constraints,
+            found.max_depth,
+            self.start,
+            of_one_scope=True,
+        )
         found.cross_check = cross_check([self.protocol], claim)
         if refutation := found.cross_check.refutation:
             found.trace, found.explanation = refutation.trace, refutation.explanation
-            found.depth = len(found.trace.steps) - (0 if self.start is None else len(self.start.steps))
+            found.depth = len(found.trace.steps) - (
+                0 if self.start is None else len(self.start.steps)
+            )
 
     def _deepen(self, progress: Callable[[int, float], None] | None) -> None:
         found = self.found
@@ -274,7 +322,9 @@ class _Search:
             self.solver.require(-bad)
         return answer, found
 
-    def _violated(self, answer: Answer, found: list[tuple[str, Literal]]) -> tuple[Trace, Explanation]:
+    def _violated(
+        self, answer: Answer, found: list[tuple[str, Literal]]
+    ) -> tuple[Trace, Explanation]:
         """The trace of a model and the explanation of its violation, both confirmed by CPython."""
         violated = next((name for name, literal in found if answer.value(literal)), None)
         # A step without a value has no state after it, whatever the model says.
@@ -289,15 +339,23 @@ class _Search:
         for _ in successors(self.protocol, states[-1]):
             pass
         evaluate(self.protocol, (*self.properties, *self.constraints), states, states[-1])
-        return EngineError(f"internal error: the solver finds an expression undefined after {taken} steps, CPython does not; please report it")
+        return EngineError(
+            f"internal error: the solver finds an expression undefined after {taken} steps, CPython does not; please report it"
+        )
 
     def _trace(self, answer: Answer, steps: int) -> Trace:
         """The first steps of a model, each taken again by CPython. Raises EngineError if the states differ."""
         states, taken = self.unrolling.decode(answer, steps)
         if self.start is None and states[0] not in self.protocol.initial_states():
-            raise EngineError("internal error: CPython does not confirm the solver's initial state; please report it")
+            raise EngineError(
+                "internal error: CPython does not confirm the solver's initial state; please report it"
+            )
         before = self.start or Trace(Origin.of(self.protocol), states[0])
-        return Trace(Origin.of(self.protocol), before.initial, (*before.steps, *zip(taken, states[1:], strict=True)))
+        return Trace(
+            Origin.of(self.protocol),
+            before.initial,
+            (*before.steps, *zip(taken, states[1:], strict=True)),
+        )
 
 
 def reason(answer: Answer) -> str:

@@ -93,7 +93,9 @@ class Circuit:
             self._gates[found] = definition
         return found
 
-    def below(self, roots: Iterable[Literal], known: set[int]) -> Iterator[tuple[int, tuple[int, ...]]]:
+    def below(
+        self, roots: Iterable[Literal], known: set[int]
+    ) -> Iterator[tuple[int, tuple[int, ...]]]:
         """The gates and variables below some literals that are not in `known` yet; it adds them there. A variable's definition is empty."""
         stack = [abs(x) for x in roots]
         while stack:
@@ -113,7 +115,14 @@ class Circuit:
                     found += [(-x, i) for i in inputs]
                     found.append((x, *(-i for i in inputs)))
                 case (1, c, a, b):
-                    found += [(-c, -a, x), (-c, a, -x), (c, -b, x), (c, b, -x), (-a, -b, x), (a, b, -x)]
+                    found += [
+                        (-c, -a, x),
+                        (-c, a, -x),
+                        (c, -b, x),
+                        (c, b, -x),
+                        (-a, -b, x),
+                        (a, b, -x),
+                    ]
         return found
 
 
@@ -168,7 +177,9 @@ class Solver:
         if clauses:
             # Literal 1 is the constant true.
             lines = ["1 0", *(" ".join(map(str, c)) + " 0" for c in clauses)]
-            self._solver.from_string(f"p cnf {self.circuit.count} {len(lines)}\n" + "\n".join(lines) + "\n")
+            self._solver.from_string(
+                f"p cnf {self.circuit.count} {len(lines)}\n" + "\n".join(lines) + "\n"
+            )
 
     def check(self, assumed: Literal = TRUE) -> Answer:
         """Whether all assertions and the assumed literal can be true together."""
@@ -182,7 +193,9 @@ class Solver:
             return Answer("sat", self.circuit, model=self._solver.model())
         if verdict == z3.unsat:
             return Answer("unsat", self.circuit)
-        return Answer("unknown", self.circuit, "timeout" if verdict is None else self._solver.reason_unknown())
+        return Answer(
+            "unknown", self.circuit, "timeout" if verdict is None else self._solver.reason_unknown()
+        )
 
     def _verdict(self, assumed: Literal) -> z3.CheckSatResult | None:
         """Z3's own answer; None if there is no time left."""

@@ -50,13 +50,19 @@ class Counterexample:
 
     def to_json(self) -> dict[str, Any]:
         """The counterexample as JSON values, without empty optional fields."""
-        return {f.name: as_json(value) for f in fields(self) if (value := getattr(self, f.name)) or f.default is MISSING}
+        return {
+            f.name: as_json(value)
+            for f in fields(self)
+            if (value := getattr(self, f.name)) or f.default is MISSING
+        }
 
 
 class InductionSteps(Unrolling):
     """`k` steps from an arbitrary state. All states but the last satisfy the assumed properties and differ; `conditions` requires it."""
 
-    def __init__(self, protocol: Protocol, k: int, assumed: Sequence[ir.Property], slots: int) -> None:
+    def __init__(
+        self, protocol: Protocol, k: int, assumed: Sequence[ir.Property], slots: int
+    ) -> None:
         encoder = Encoder(protocol, MASK_LIMIT)
         self.assumed, self.arbitrary = assumed, Arbitrary(encoder, slots)
         super().__init__(protocol, encoder, self.arbitrary.state())
@@ -82,12 +88,18 @@ class InductionSteps(Unrolling):
         holds, defined = self.value(prop)
         return self.encoder.circuit.all_of((-self.undefined, defined, -holds))
 
-    def find(self, goal: str, condition: Literal, deadline: float | None = None) -> Counterexample | None:
+    def find(
+        self, goal: str, condition: Literal, deadline: float | None = None
+    ) -> Counterexample | None:
         """Steps from a small state that satisfy a condition, confirmed by CPython. None if there are none, or if the time is up."""
         solver = Solver(self.encoder.circuit, deadline)
         solver.require(*self.conditions)
         answer = solver.check(condition)
-        return self.counterexample(goal, self.smaller(solver, condition, answer)) if answer.verdict == "sat" else None
+        return (
+            self.counterexample(goal, self.smaller(solver, condition, answer))
+            if answer.verdict == "sat"
+            else None
+        )
 
     # --- decoding the solver's answer
 
@@ -96,7 +108,9 @@ class InductionSteps(Unrolling):
         there = [x for value in self.states[0].values() for x in _presence(value)]
         for literal in there:
             if answer.value(literal):
-                absent = self.encoder.circuit.all_of((failing, -literal, *(-x for x in there if not answer.value(x))))
+                absent = self.encoder.circuit.all_of(
+                    (failing, -literal, *(-x for x in there if not answer.value(x)))
+                )
                 found = solver.check(absent)
                 answer = found if found.verdict == "sat" else answer
         return answer
@@ -110,10 +124,20 @@ class InductionSteps(Unrolling):
             steps.append(self.moves[-1].decode(self.encoder.domains, answer))
         for prop in self.assumed:
             if not prop.on_step and not self.protocol.holds(prop, states[0]):
-                raise EngineError(f"internal error: CPython finds `{prop.name}` false at the start of a counterexample to induction; please report it")
+                raise EngineError(
+                    f"internal error: CPython finds `{prop.name}` false at the start of a counterexample to induction; please report it"
+                )
         if goal == DEFINED:
-            return Counterexample(goal, tuple(states), tuple(steps), None, without_value=self._without_value(states, steps))
-        return Counterexample(goal, tuple(states), tuple(steps), explain_failure(self.protocol, goal, states))
+            return Counterexample(
+                goal,
+                tuple(states),
+                tuple(steps),
+                None,
+                without_value=self._without_value(states, steps),
+            )
+        return Counterexample(
+            goal, tuple(states), tuple(steps), explain_failure(self.protocol, goal, states)
+        )
 
     def _without_value(self, states: Sequence[State], steps: Sequence[Step]) -> str:
         """CPython's message for the expression without a value in the last step, or in a property after it."""
@@ -125,11 +149,15 @@ class InductionSteps(Unrolling):
             evaluate(protocol, protocol.ir.safety_properties, states)
         except SpecError as error:
             return str(error)
-        raise EngineError("internal error: CPython finds a value everywhere in a counterexample to induction; please report it")
+        raise EngineError(
+            "internal error: CPython finds a value everywhere in a counterexample to induction; please report it"
+        )
 
     def meets_no_value(self, properties: Sequence[ir.Property]) -> Literal:
         """The condition that the last step, or one of some properties after it, evaluates an expression without a value."""
-        late = [self.encoder.circuit.both(-self.undefined, -self.value(prop)[1]) for prop in properties]
+        late = [
+            self.encoder.circuit.both(-self.undefined, -self.value(prop)[1]) for prop in properties
+        ]
         return self.encoder.circuit.any_of((self.undefined, *late))
 
 
@@ -141,7 +169,9 @@ def explain_failure(protocol: Protocol, goal: str, states: Sequence[State]) -> E
     arguments = tuple(states[-2:] if prop.on_step else states[-1:])
     with guarded(protocol, f"property `{goal}`", states[-1]):
         if protocol.holds(prop, *arguments):
-            raise EngineError(f"internal error: CPython finds `{goal}` true at the end of a counterexample to induction; please report it")
+            raise EngineError(
+                f"internal error: CPython finds `{goal}` true at the end of a counterexample to induction; please report it"
+            )
     return explain(protocol, goal, *arguments)
 
 

@@ -11,12 +11,43 @@ from collections.abc import Callable, Iterator
 from typing import TypeVar
 
 from model_check.bounded.circuit import FALSE, TRUE, Literal
-from model_check.bounded.values import Algebra, Element, Entries, Mask, Number, Optional, Record, Table, Truth, Value, Variables, ordinal
+from model_check.bounded.values import (
+    Algebra,
+    Element,
+    Entries,
+    Mask,
+    Number,
+    Optional,
+    Record,
+    Table,
+    Truth,
+    Value,
+    Variables,
+    ordinal,
+)
 from spec.language import ir
-from spec.language.types import BoolType, EnumType, IntType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
+from spec.language.types import (
+    BoolType,
+    EnumType,
+    IntType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+)
 
 V = TypeVar("V", bound=Value)
-OPERATIONS: dict[str, Callable[[int, int], int]] = {"+": operator.add, "-": operator.sub, "*": operator.mul, "//": operator.floordiv, "%": operator.mod}
+OPERATIONS: dict[str, Callable[[int, int], int]] = {
+    "+": operator.add,
+    "-": operator.sub,
+    "*": operator.mul,
+    "//": operator.floordiv,
+    "%": operator.mod,
+}
 
 
 class Evaluator:
@@ -133,9 +164,20 @@ class Evaluator:
             return Truth(self.algebra.subset(left, right))
         if isinstance(left, Number) and isinstance(right, Number):
             compare = operator.lt if e.operator in ("<", ">") else operator.le
-            return Truth(self.circuit.any_of(self.circuit.both(x, y) for n, x in left.cases for m, y in right.cases if compare(n, m)))
+            return Truth(
+                self.circuit.any_of(
+                    self.circuit.both(x, y)
+                    for n, x in left.cases
+                    for m, y in right.cases
+                    if compare(n, m)
+                )
+            )
         assert isinstance(left, Element) and isinstance(right, Element)
-        return Truth(self.algebra.less(left, right) if e.operator in ("<", ">") else -self.algebra.less(right, left))
+        return Truth(
+            self.algebra.less(left, right)
+            if e.operator in ("<", ">")
+            else -self.algebra.less(right, left)
+        )
 
     def _Junction(self, e: ir.Junction) -> Value:
         going_on = 1 if e.operator == "and" else -1
@@ -152,16 +194,23 @@ class Evaluator:
         condition = self.truth(e.condition)
         if condition in (TRUE, FALSE):
             return self.value(e.then if condition == TRUE else e.otherwise)
-        return self.algebra.mux(condition, self.under(condition, e.then), self.under(-condition, e.otherwise))
+        return self.algebra.mux(
+            condition, self.under(condition, e.then), self.under(-condition, e.otherwise)
+        )
 
     def _LetIn(self, e: ir.LetIn) -> Value:
         self.names[e.name] = self.value(e.value)
         return self.value(e.body)
 
     def _Call(self, e: ir.Call) -> Value:
-        arguments = {p: self.value(a) for (p, _), a in zip(e.helper.parameters, e.arguments, strict=True)}
+        arguments = {
+            p: self.value(a) for (p, _), a in zip(e.helper.parameters, e.arguments, strict=True)
+        }
         caller = self.now, self.names, self.path
-        self.now, self.names = self.after if e.primed and self.after is not None else self.now, arguments
+        self.now, self.names = (
+            self.after if e.primed and self.after is not None else self.now,
+            arguments,
+        )
         found = self.value(e.helper.body)
         self.now, self.names, self.path = caller
         return found
@@ -188,43 +237,100 @@ class Evaluator:
 
     def _At(self, e: ir.At) -> Value:
         sequence, position = self.value_as(Entries, e.sequence), self.value_as(Element, e.position)
-        occupied = (self.circuit.both(x, self.algebra.occupied(sequence, i)) for i, x in enumerate(position.literals) if 0 < i <= len(sequence.entries))
+        occupied = (
+            self.circuit.both(x, self.algebra.occupied(sequence, i))
+            for i, x in enumerate(position.literals)
+            if 0 < i <= len(sequence.entries)
+        )
         self.undefined_if(-self.circuit.any_of(occupied))
-        cases = [(x, v) for x, v in zip(position.literals[1:], sequence.entries, strict=False) if v is not None and x != FALSE]
+        cases = [
+            (x, v)
+            for x, v in zip(position.literals[1:], sequence.entries, strict=False)
+            if v is not None and x != FALSE
+        ]
         return self.algebra.choose(cases) if cases else self.some_value(e.type)
 
     def _Append(self, e: ir.Append) -> Value:
         sequence, entry = self.value_as(Entries, e.sequence), self.value(e.entry)
         capacity, last = len(sequence.entries), sequence.last.literals
         self.leave_if(last[capacity])
-        entries = tuple(entry if held is None else self.algebra.mux(last[i], entry, held) for i, held in enumerate(sequence.entries))
-        return Entries(sequence.after, Element((FALSE, *last[:capacity], *last[capacity + 1 :])), entries)
+        entries = tuple(
+            entry if held is None else self.algebra.mux(last[i], entry, held)
+            for i, held in enumerate(sequence.entries)
+        )
+        return Entries(
+            sequence.after, Element((FALSE, *last[:capacity], *last[capacity + 1 :])), entries
+        )
 
     def _Slice(self, e: ir.Slice) -> Value:
-        sequence, after, last = self.value_as(Entries, e.sequence), self.value_as(Element, e.after), self.value_as(Element, e.last)
-        self.undefined_if(self.circuit.any_of((self.algebra.less(last, after), self.algebra.less(sequence.last, last))))
+        sequence, after, last = (
+            self.value_as(Entries, e.sequence),
+            self.value_as(Element, e.after),
+            self.value_as(Element, e.last),
+        )
+        self.undefined_if(
+            self.circuit.any_of(
+                (self.algebra.less(last, after), self.algebra.less(sequence.last, last))
+            )
+        )
         return Entries(after, last, sequence.entries)
 
     def _Splice(self, e: ir.Splice) -> Value:
-        sequence, at, window = self.value_as(Entries, e.sequence), self.value_as(Element, e.at), self.value_as(Entries, e.window)
-        beyond = self.circuit.any_of(self.circuit.both(x, self.circuit.any_of(at.literals[i + 2 :])) for i, x in enumerate(sequence.last.literals))
-        within = self.circuit.all_of((self.algebra.less(window.after, at), -self.algebra.less(window.last, at), -beyond))
+        sequence, at, window = (
+            self.value_as(Entries, e.sequence),
+            self.value_as(Element, e.at),
+            self.value_as(Entries, e.window),
+        )
+        beyond = self.circuit.any_of(
+            self.circuit.both(x, self.circuit.any_of(at.literals[i + 2 :]))
+            for i, x in enumerate(sequence.last.literals)
+        )
+        within = self.circuit.all_of(
+            (self.algebra.less(window.after, at), -self.algebra.less(window.last, at), -beyond)
+        )
         self.undefined_if(-within)
-        return self._joined(sequence, window, window.last, [self.circuit.any_of(at.literals[i + 1 :]) for i in range(1, len(sequence.entries) + 1)])
+        return self._joined(
+            sequence,
+            window,
+            window.last,
+            [
+                self.circuit.any_of(at.literals[i + 1 :])
+                for i in range(1, len(sequence.entries) + 1)
+            ],
+        )
 
     def _Extend(self, e: ir.Extend) -> Value:
         sequence, window = self.value_as(Entries, e.sequence), self.value_as(Entries, e.window)
         self.undefined_if(self.algebra.less(sequence.last, window.after))
-        last = self.algebra.mux(self.algebra.less(sequence.last, window.last), window.last, sequence.last)
+        last = self.algebra.mux(
+            self.algebra.less(sequence.last, window.last), window.last, sequence.last
+        )
         assert isinstance(last, Element)
-        return self._joined(sequence, window, last, [self.algebra.occupied(sequence, i) for i in range(1, len(sequence.entries) + 1)])
+        return self._joined(
+            sequence,
+            window,
+            last,
+            [self.algebra.occupied(sequence, i) for i in range(1, len(sequence.entries) + 1)],
+        )
 
     def _Part(self, e: ir.Part) -> Value:
-        sequence, first, last = self.value_as(Entries, e.sequence), self.value_as(Element, e.first), self.value_as(Element, e.last)
-        length = dict(self.algebra.combine(ordinal(last), ordinal(first), lambda n, m: n + 1 - m).cases)
-        outside = (first.literals[0], self.algebra.less(sequence.last, last), *(x for n, x in length.items() if n < 0))
+        sequence, first, last = (
+            self.value_as(Entries, e.sequence),
+            self.value_as(Element, e.first),
+            self.value_as(Element, e.last),
+        )
+        length = dict(
+            self.algebra.combine(ordinal(last), ordinal(first), lambda n, m: n + 1 - m).cases
+        )
+        outside = (
+            first.literals[0],
+            self.algebra.less(sequence.last, last),
+            *(x for n, x in length.items() if n < 0),
+        )
         self.undefined_if(self.circuit.any_of(outside))
-        return self.algebra.moved(sequence, [(x, i - 1) for i, x in enumerate(first.literals) if i > 0], length)
+        return self.algebra.moved(
+            sequence, [(x, i - 1) for i, x in enumerate(first.literals) if i > 0], length
+        )
 
     def _Concat(self, e: ir.Concat) -> Value:
         left, right = self.value_as(Entries, e.left), self.value_as(Entries, e.right)
@@ -232,13 +338,22 @@ class Evaluator:
         length = dict(self.algebra.combine(lengths, ordinal(right.last), operator.add).cases)
         self.leave_if(self.circuit.any_of(x for n, x in length.items() if n > len(left.entries)))
         behind = self.algebra.moved(right, [(x, -n) for n, x in lengths.cases], length)
-        return self._joined(left, behind, behind.last, [self.algebra.occupied(left, i) for i in range(1, len(left.entries) + 1)])
+        return self._joined(
+            left,
+            behind,
+            behind.last,
+            [self.algebra.occupied(left, i) for i in range(1, len(left.entries) + 1)],
+        )
 
-    def _joined(self, sequence: Entries, window: Entries, last: Element, kept: list[Literal]) -> Entries:
+    def _joined(
+        self, sequence: Entries, window: Entries, last: Element, kept: list[Literal]
+    ) -> Entries:
         """A sequence up to `last`. Each entry is the sequence's own if it is kept, else the window's."""
         entries = []
         for keep, own, new in zip(kept, sequence.entries, window.entries, strict=True):
-            entries.append(own if new is None else new if own is None else self.algebra.mux(keep, own, new))
+            entries.append(
+                own if new is None else new if own is None else self.algebra.mux(keep, own, new)
+            )
         return Entries(sequence.after, last, tuple(entries))
 
     def _Neighbour(self, e: ir.Neighbour) -> Value:
@@ -266,7 +381,9 @@ class Evaluator:
         return ordinal(self.value_as(Element, e.of))
 
     def _Arithmetic(self, e: ir.Arithmetic) -> Value:
-        return self.algebra.combine(self.value_as(Number, e.left), self.value_as(Number, e.right), OPERATIONS[e.operator])
+        return self.algebra.combine(
+            self.value_as(Number, e.left), self.value_as(Number, e.right), OPERATIONS[e.operator]
+        )
 
     def _Shift(self, e: ir.Shift) -> Value:
         of, by = ordinal(self.value_as(Element, e.of)), self.value_as(Number, e.by)
@@ -286,7 +403,12 @@ class Evaluator:
         return Number(((self.domains.size(e.of), TRUE),))
 
     def _Total(self, e: ir.Total) -> Value:
-        return self.algebra.total([(there, self.value_as(Number, e.body)) for there in self.over(e.binders, distinct=True)])
+        return self.algebra.total(
+            [
+                (there, self.value_as(Number, e.body))
+                for there in self.over(e.binders, distinct=True)
+            ]
+        )
 
     def _ExtremumOver(self, e: ir.ExtremumOver) -> Value:
         found, any_there = self.some_value(e.type), FALSE
@@ -311,7 +433,9 @@ class Evaluator:
 
     def _at_keys(self, table: Table, parts: tuple[ir.Expr, ...]) -> Value:
         keys = [self.value_as(Element, k) for k in parts]
-        return self.algebra.choose([(self.at_key(keys, key), value) for key, value in table.entries])
+        return self.algebra.choose(
+            [(self.at_key(keys, key), value) for key, value in table.entries]
+        )
 
     def at_key(self, keys: list[Element], key: tuple[int, ...]) -> Literal:
         """Whether `keys` have the numbers in `key`."""
@@ -328,7 +452,11 @@ class Evaluator:
         return self.algebra.collect(e.type.of, [(TRUE, self.value(x)) for x in e.elements])
 
     def _SetOperation(self, e: ir.SetOperation) -> Value:
-        operation = {"|": self.algebra.union, "&": self.algebra.intersection, "-": self.algebra.difference}[e.operator]
+        operation = {
+            "|": self.algebra.union,
+            "&": self.algebra.intersection,
+            "-": self.algebra.difference,
+        }[e.operator]
         return operation(self.value(e.left), self.value(e.right))
 
     def _SetComprehension(self, e: ir.SetComprehension) -> Value:
@@ -339,12 +467,22 @@ class Evaluator:
     def _MapComprehension(self, e: ir.MapComprehension) -> Value:
         assert isinstance(e.type, MapType)
         # The binders are the key's sorts in order, without filters.
-        return Table(tuple((key, self.value(e.value)) for key, _ in zip(self.domains.keys(e.type), self.over(e.binders), strict=True)))
+        return Table(
+            tuple(
+                (key, self.value(e.value))
+                for key, _ in zip(self.domains.keys(e.type), self.over(e.binders), strict=True)
+            )
+        )
 
     def _IsQuorum(self, e: ir.IsQuorum) -> Value:
         members = self.value_as(Mask, e.members)
         bits = dict(members.bits)
-        return Truth(self.circuit.any_of(self.circuit.all_of(bits.get(i, FALSE) for i in quorum) for quorum in self.quorums(e.sort)))
+        return Truth(
+            self.circuit.any_of(
+                self.circuit.all_of(bits.get(i, FALSE) for i in quorum)
+                for quorum in self.quorums(e.sort)
+            )
+        )
 
     def _IsMajority(self, e: ir.IsMajority) -> Value:
         inside, both = dict(self.value_as(Mask, e.members).bits), self.circuit.both
@@ -369,23 +507,41 @@ class Evaluator:
         """
         match domain:
             case ir.SortDomain(type=type_):
-                yield from ((TRUE, self.domains.constant(type_, i)) for i in range(self.domains.size(type_)))
+                yield from (
+                    (TRUE, self.domains.constant(type_, i)) for i in range(self.domains.size(type_))
+                )
             case ir.SetDomain(set=members):
-                yield from (self.algebra.distinct if distinct else self.algebra.members)(self.value(members))
+                yield from (self.algebra.distinct if distinct else self.algebra.members)(
+                    self.value(members)
+                )
             case ir.IndexDomain(sequence=sequence):
                 entries = self.value_as(Entries, sequence)
                 assert isinstance(sequence.type, (SeqType, WindowType))
                 for i in range(1, len(entries.entries) + 1):
-                    yield self.algebra.occupied(entries, i), self.domains.element(sequence.type.index, i)
+                    yield (
+                        self.algebra.occupied(entries, i),
+                        self.domains.element(sequence.type.index, i),
+                    )
             case ir.QuorumDomain(sort=sort):
-                yield from ((TRUE, Mask(sort, tuple((i, TRUE) for i in quorum))) for quorum in self.quorums(sort))
+                yield from (
+                    (TRUE, Mask(sort, tuple((i, TRUE) for i in quorum)))
+                    for quorum in self.quorums(sort)
+                )
             case ir.SubsetDomain(sort=sort):
                 size = self.domains.size(sort)
-                yield from ((TRUE, Mask(sort, tuple((i, TRUE) for i in range(size) if mask >> i & 1))) for mask in range(1 << size))
+                yield from (
+                    (TRUE, Mask(sort, tuple((i, TRUE) for i in range(size) if mask >> i & 1)))
+                    for mask in range(1 << size)
+                )
             case _:
                 raise AssertionError(domain)
 
-    def over(self, binders: tuple[ir.Binder, ...], decided: list[Literal] | None = None, distinct: bool = False) -> Iterator[Literal]:
+    def over(
+        self,
+        binders: tuple[ir.Binder, ...],
+        decided: list[Literal] | None = None,
+        distinct: bool = False,
+    ) -> Iterator[Literal]:
         """Bind the names to each combination of elements in turn. Yields the condition that the combination belongs to the domains and passes the filters.
 
         The body runs on the path with this condition. The caller may add literals to `decided`: CPython stops as soon as one of them is true.

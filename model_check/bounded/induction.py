@@ -65,7 +65,11 @@ class InductionResult(EngineResult):
         """The goals, and what their proofs assumed."""
         if self.counterexample is not None:
             return None
-        limits = [f"{name} has at most {counted(self.slots, 'member')}" for name in self.bounded if not self.within_slots]
+        limits = [
+            f"{name} has at most {counted(self.slots, 'member')}"
+            for name in self.bounded
+            if not self.within_slots
+        ]
         checked = tuple(name for name in self.goals if name != DEFINED)
         caveats = (*self._obstacles(limits), *beyond_solvers(checked, self.not_checked))
         return Grounds(judged=len(self.goals), unit="goal", checked=checked, caveats=caveats)
@@ -84,13 +88,35 @@ class InductionResult(EngineResult):
     @property
     def verdict(self) -> Verdict:
         """A counterexample to induction is a violation only if its first state is reachable. Goals hold only together with all that was assumed."""
-        return "inconclusive" if self.trace is None and self.counterexample is not None else super().verdict
+        return (
+            "inconclusive"
+            if self.trace is None and self.counterexample is not None
+            else super().verdict
+        )
 
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
-        goals = {name: {"verdict": verdict, "seconds": seconds} for name, (verdict, seconds) in self.goals.items()}
-        found = {"counterexample_to_induction": self.counterexample, "violation": self.violation, "bounded": dict.fromkeys(self.bounded, self.slots)}
-        return self.select("k", "verdict", "stopped", "seconds", "not_checked", "cross_check", "objection", engine="induction", goals=goals, **found)
+        goals = {
+            name: {"verdict": verdict, "seconds": seconds}
+            for name, (verdict, seconds) in self.goals.items()
+        }
+        found = {
+            "counterexample_to_induction": self.counterexample,
+            "violation": self.violation,
+            "bounded": dict.fromkeys(self.bounded, self.slots),
+        }
+        return self.select(
+            "k",
+            "verdict",
+            "stopped",
+            "seconds",
+            "not_checked",
+            "cross_check",
+            "objection",
+            engine="induction",
+            goals=goals,
+            **found,
+        )
 
 
 def induct(
@@ -119,10 +145,14 @@ def induct(
     """
     refresh(protocol)
     if k < 1 or slots < 1 or max_memory < 1 or (timeout is not None and timeout <= 0):
-        raise IonianError(f"k, slots and max_memory must be at least 1, and timeout more than 0 seconds; got {k=}, {slots=}, {max_memory=}, {timeout=}")
+        raise IonianError(
+            f"k, slots and max_memory must be at least 1, and timeout more than 0 seconds; got {k=}, {slots=}, {max_memory=}, {timeout=}"
+        )
     wanted = None if properties is None else resolve_names(protocol, "property", properties)
     if wanted is not None and set(wanted) <= {TYPE_INVARIANT}:
-        raise IonianError(f"`{TYPE_INVARIANT}` needs no induction: Z3 uses only values of the declared types; name another property")
+        raise IonianError(
+            f"`{TYPE_INVARIANT}` needs no induction: Z3 uses only values of the declared types; name another property"
+        )
     deadline = None if timeout is None else time.monotonic() + timeout
 
     def run() -> InductionResult:
@@ -140,15 +170,31 @@ def induct(
 class _Attempt:
     """One attempt at induction."""
 
-    def __init__(self, protocol: Protocol, k: int, wanted: tuple[str, ...] | None, slots: int, deadline: float | None, max_memory: int) -> None:
+    def __init__(
+        self,
+        protocol: Protocol,
+        k: int,
+        wanted: tuple[str, ...] | None,
+        slots: int,
+        deadline: float | None,
+        max_memory: int,
+    ) -> None:
         self.protocol, self.k, self.wanted = protocol, k, wanted
         assumed = protocol.ir.safety_properties
         self.goals = [p for p in assumed if wanted is None or p.name in wanted]
         self.deadline, self.max_memory, self.began = deadline, max_memory, time.monotonic()
         self.unrolling = InductionSteps(protocol, k, assumed, slots)
         self.solver = Solver(self.unrolling.encoder.circuit, deadline)
-        untested = tuple(p.name for p in assumed if (k > 1 or not p.on_step) and p not in self.goals)
-        self.result = InductionResult(origin=Origin.of(protocol), k=k, slots=slots, bounded=self.unrolling.arbitrary.bounded, untested=untested)
+        untested = tuple(
+            p.name for p in assumed if (k > 1 or not p.on_step) and p not in self.goals
+        )
+        self.result = InductionResult(
+            origin=Origin.of(protocol),
+            k=k,
+            slots=slots,
+            bounded=self.unrolling.arbitrary.bounded,
+            untested=untested,
+        )
         self.result.not_checked = temporal_names(protocol.ir) if wanted is None else ()
 
     @property
@@ -192,7 +238,15 @@ class _Attempt:
         result.cross_check = cross_check([self.protocol], Claim(names, of_one_scope=True))
         if refutation := result.cross_check.refutation:
             trace, steps = refutation.trace, len(refutation.trace.steps)
-            self._violated(BmcResult(origin=result.origin, trace=trace, explanation=refutation.explanation, max_depth=steps, depth=steps))
+            self._violated(
+                BmcResult(
+                    origin=result.origin,
+                    trace=trace,
+                    explanation=refutation.explanation,
+                    max_depth=steps,
+                    depth=steps,
+                )
+            )
         elif result.bounded:
             answer = outgrows_slots(self.unrolling, self.solver, self.deadline)
             result.within_slots = answer.verdict == "unsat"
@@ -201,14 +255,21 @@ class _Attempt:
     def _violated(self, found: BmcResult) -> None:
         """Record the violation that bounded model checking has found, if any."""
         if found.trace is not None:
-            self.result.violation, self.result.trace, self.result.explanation = found, found.trace, found.explanation
+            self.result.violation, self.result.trace, self.result.explanation = (
+                found,
+                found.trace,
+                found.explanation,
+            )
             self.result.cross_check = self.result.cross_check or found.cross_check
 
     def _failing(self) -> Iterator[tuple[str, Literal]]:
         """Each goal, with the condition that the last state, or step, violates it."""
         for prop in self.goals:
             yield prop.name, self.unrolling.failing(prop)
-        if not self.result.untested and (meets_no_value := self.unrolling.meets_no_value(self.goals)) != FALSE:
+        if (
+            not self.result.untested
+            and (meets_no_value := self.unrolling.meets_no_value(self.goals)) != FALSE
+        ):
             yield DEFINED, meets_no_value
 
     def _reachable(self, state: State) -> tuple[str, str]:
@@ -216,7 +277,9 @@ class _Attempt:
         if self.deadline is not None and time.monotonic() > self.deadline:
             return "not known", "no time left"
         systems = self.protocol.quorum_systems
-        symmetry = all(symmetric(system, self.protocol.scope.sizes[name]) for name, system in systems.items())
+        symmetry = all(
+            symmetric(system, self.protocol.scope.sizes[name]) for name, system in systems.items()
+        )
         options = Options(symmetry=symmetry, workers=os.cpu_count() or 1, properties=())
         try:
             outcome, visited = self._searched(options, state)
@@ -227,15 +290,23 @@ class _Attempt:
         how = f"{outcome.distinct_states:,} states{' up to symmetry' if symmetry else ''}, depth {outcome.depth}"
         if visited:
             return "reachable", how
-        return ("not known", f"{how}, stopped: {outcome.stopped}") if outcome.stopped else ("not reachable", how)
+        return (
+            ("not known", f"{how}, stopped: {outcome.stopped}")
+            if outcome.stopped
+            else ("not reachable", how)
+        )
 
     def _searched(self, options: Options, state: State) -> tuple[Outcome, bool]:
         """Search for a state. CPython searches small spaces, because it finishes before a compiler would. Compiled code searches the others."""
         before = memory.held()
         limit = before + min(self.max_memory, _SMALL)
-        outcome, visited = interpreter.explore_for(self.protocol, replace(options, max_memory=limit), state)
+        outcome, visited = interpreter.explore_for(
+            self.protocol, replace(options, max_memory=limit), state
+        )
         if visited or outcome.memory <= limit:
             return outcome, visited
         from model_check.explore import native  # noqa: PLC0415  # only this search needs the compiler
 
-        return native.explore_for(self.protocol, replace(options, max_memory=before + self.max_memory), state)
+        return native.explore_for(
+            self.protocol, replace(options, max_memory=before + self.max_memory), state
+        )

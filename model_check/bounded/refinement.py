@@ -32,10 +32,16 @@ class Abstraction:
             for _ in chosen.over(action.parameters):
                 executor = Executor(self.encoder.algebra, old)
                 executor.path = chosen.path
-                taken, end = self.encoder.run(executor, action, TRUE, [chosen.names[p.name] for p in action.parameters])
+                taken, end = self.encoder.run(
+                    executor, action, TRUE, [chosen.names[p.name] for p in action.parameters]
+                )
                 if taken.enabled != FALSE:
-                    allowed.append(self.encoder.circuit.both(taken.enabled, self.encoder.same(end, new)))
-        return self.encoder.circuit.all_of((*(-x for x in allowed), *(-x for x in (*missing, *missing_after))))
+                    allowed.append(
+                        self.encoder.circuit.both(taken.enabled, self.encoder.same(end, new))
+                    )
+        return self.encoder.circuit.all_of(
+            (*(-x for x in allowed), *(-x for x in (*missing, *missing_after)))
+        )
 
     def _image(self, state: Variables) -> tuple[Variables, list[Literal]]:
         """The abstract state of a concrete one, and the conditions under which it has no value."""

@@ -13,7 +13,16 @@ from model_check.behaviour.known_kinds import refuse_unknown_kinds
 from model_check.bounded.arbitrary_state import Arbitrary
 from model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Literal
 from model_check.bounded.expressions import Evaluator
-from model_check.bounded.values import MASK_LIMIT, Algebra, Domains, Element, Slots, Table, Value, Variables
+from model_check.bounded.values import (
+    MASK_LIMIT,
+    Algebra,
+    Domains,
+    Element,
+    Slots,
+    Table,
+    Value,
+    Variables,
+)
 from spec.language import Protocol, Step, ir
 from spec.language.types import SetType, Type, closure
 
@@ -28,7 +37,12 @@ class Executor(Evaluator):
                 return
             getattr(self, f"_{type(statement).__name__}")(statement)
 
-    def branch(self, condition: Literal, body: tuple[ir.Statement, ...], otherwise: tuple[ir.Statement, ...] = ()) -> None:
+    def branch(
+        self,
+        condition: Literal,
+        body: tuple[ir.Statement, ...],
+        otherwise: tuple[ir.Statement, ...] = (),
+    ) -> None:
         """Execute `body` if a condition holds, else `otherwise`."""
         if condition in (TRUE, FALSE):
             self.run(body if condition == TRUE else otherwise)
@@ -43,7 +57,13 @@ class Executor(Evaluator):
             states.append(self.now)
         then, other = states
         # In init, variables may still have no value after a guard that certainly fails.
-        self.now = {**then, **{name: self.algebra.mux(condition, then.get(name, value), value) for name, value in other.items()}}
+        self.now = {
+            **then,
+            **{
+                name: self.algebra.mux(condition, then.get(name, value), value)
+                for name, value in other.items()
+            },
+        }
         refused = self.circuit.choice(condition, *guards)
         self.path = path if refused == TRUE else (*path, refused)
 
@@ -65,7 +85,9 @@ class Executor(Evaluator):
             self.run(s.body)
 
     def _Perform(self, s: ir.Perform) -> None:
-        arguments = {p: self.value(a) for (p, _), a in zip(s.procedure.parameters, s.arguments, strict=True)}
+        arguments = {
+            p: self.value(a) for (p, _), a in zip(s.procedure.parameters, s.arguments, strict=True)
+        }
         saved, self.names = self.names, arguments
         self.run(s.procedure.body)
         self.names = saved
@@ -78,7 +100,11 @@ class Executor(Evaluator):
         # CPython looks up the set before it computes the element.
         keys, element = self._keys(s.keys), self.value(s.element)
         combine = self.algebra.insert if isinstance(s, ir.Insert) else self.algebra.difference
-        self.change(s.variable, keys, lambda held: combine(held, self.algebra.collect(s.element.type, [(TRUE, element)])))
+        self.change(
+            s.variable,
+            keys,
+            lambda held: combine(held, self.algebra.collect(s.element.type, [(TRUE, element)])),
+        )
 
     _Remove = _Insert
 
@@ -93,7 +119,9 @@ class Executor(Evaluator):
             entries = []
             for key, old in held.entries:
                 here = self.at_key(keys, key)
-                entries.append((key, old if here == FALSE else self.algebra.mux(here, new(old), old)))
+                entries.append(
+                    (key, old if here == FALSE else self.algebra.mux(here, new(old), old))
+                )
             self.now = {**self.now, variable: Table(tuple(entries))}
         else:
             self.now = {**self.now, variable: new(held)}
@@ -141,14 +169,20 @@ class Move:
         """The step in a model."""
         taken = next(t for t in self.actions if answer.value(t.literal))
         values = zip(taken.action.parameters, taken.arguments, strict=True)
-        return Step(taken.action.name, tuple((p.name, domains.decode(answer, p.type, v)) for p, v in values))
+        return Step(
+            taken.action.name, tuple((p.name, domains.decode(answer, p.type, v)) for p, v in values)
+        )
 
 
 class Encoder:
     """The initial states, steps and properties of a protocol over one circuit. Another protocol's encoder may share the circuit."""
 
-    def __init__(self, protocol: Protocol, mask_limit: int = MASK_LIMIT, circuit: Circuit | None = None) -> None:
-        refuse_unknown_kinds(protocol.ir, "circuits", lambda kind: hasattr(Evaluator, f"_{kind.__name__}"))
+    def __init__(
+        self, protocol: Protocol, mask_limit: int = MASK_LIMIT, circuit: Circuit | None = None
+    ) -> None:
+        refuse_unknown_kinds(
+            protocol.ir, "circuits", lambda kind: hasattr(Evaluator, f"_{kind.__name__}")
+        )
         self.protocol = protocol
         self.circuit = Circuit() if circuit is None else circuit
         self.domains = Domains(protocol, mask_limit)
@@ -178,12 +212,21 @@ class Encoder:
             sets = [part for part in closure([parameter.type]) if isinstance(part, SetType)]
             slots = max((self.domains.count(part.of) for part in sets), default=0)
             return Choice([TRUE], Arbitrary(self, slots, valid).value(parameter.type))
-        candidates = [(belongs, v) for belongs, v in evaluator.domain(parameter.domain) if belongs != FALSE]
+        candidates = [
+            (belongs, v) for belongs, v in evaluator.domain(parameter.domain) if belongs != FALSE
+        ]
         literals, conditions = self.one_of(len(candidates))
         valid += conditions
-        valid += [self.circuit.any_of((-x, belongs)) for x, (belongs, _) in zip(literals, candidates, strict=True) if belongs != TRUE]
+        valid += [
+            self.circuit.any_of((-x, belongs))
+            for x, (belongs, _) in zip(literals, candidates, strict=True)
+            if belongs != TRUE
+        ]
         elements = [(x, v) for x, (_, v) in zip(literals, candidates, strict=True)]
-        return Choice(literals, self.algebra.choose(elements) if elements else evaluator.some_value(parameter.type))
+        return Choice(
+            literals,
+            self.algebra.choose(elements) if elements else evaluator.some_value(parameter.type),
+        )
 
     # --- initial states
 
@@ -191,14 +234,25 @@ class Encoder:
         """The initial states: one for each choice of init's parameters."""
         executor = Executor(self.algebra, {})
         valid: list[Literal] = []
-        choices = [self._choice(executor, parameter, valid) for parameter in self.protocol.ir.init.parameters]
+        choices = [
+            self._choice(executor, parameter, valid)
+            for parameter in self.protocol.ir.init.parameters
+        ]
         valid += [self.circuit.any_of(choice.made) for choice in choices]
-        executor.names = {p.name: c.value for p, c in zip(self.protocol.ir.init.parameters, choices, strict=True)}
+        executor.names = {
+            p.name: c.value for p, c in zip(self.protocol.ir.init.parameters, choices, strict=True)
+        }
         executor.run(self.protocol.ir.init.body)
         valid += [*executor.path, *(-x for x in executor.undefined), *(-x for x in executor.leaves)]
-        arguments = [(p.type, c.value) for p, c in zip(self.protocol.ir.init.parameters, choices, strict=True)]
+        arguments = [
+            (p.type, c.value)
+            for p, c in zip(self.protocol.ir.init.parameters, choices, strict=True)
+        ]
         # If no initial state is possible, variables may have no value.
-        state = {v.name: executor.now.get(v.name) or executor.some_value(v.type) for v in self.protocol.ir.variables}
+        state = {
+            v.name: executor.now.get(v.name) or executor.some_value(v.type)
+            for v in self.protocol.ir.variables
+        }
         return Start(state, valid, arguments)
 
     # --- steps
@@ -219,17 +273,31 @@ class Encoder:
             actions.append(found)
             states.append(state)
         possible = [(t, s) for t, s in zip(actions, states, strict=True) if t.enabled != FALSE]
-        after = {name: self.algebra.choose([(t.literal, s[name]) for t, s in possible]) for name in now} if possible else now
+        after = (
+            {name: self.algebra.choose([(t.literal, s[name]) for t, s in possible]) for name in now}
+            if possible
+            else now
+        )
         undefined = self.circuit.any_of(self.circuit.both(t.literal, t.undefined) for t in actions)
         return Move(after, actions, valid, undefined)
 
-    def _arguments(self, executor: Executor, action: ir.Action, pool: dict[tuple[object, int], Choice], valid: list[Literal]) -> list[Value]:
+    def _arguments(
+        self,
+        executor: Executor,
+        action: ir.Action,
+        pool: dict[tuple[object, int], Choice],
+        valid: list[Literal],
+    ) -> list[Value]:
         """The arguments of an action, taken from the pool of choices. The executor's path then begins with the condition that each was chosen."""
         used: dict[object, int] = {}
         arguments: list[Value] = []
         for parameter in action.parameters:
             # A set that depends on other parameters differs from action to action.
-            keyed = isinstance(parameter.domain, ir.SetDomain) and isinstance(parameter.domain.set, ir.Read) and parameter.domain.set.keys
+            keyed = (
+                isinstance(parameter.domain, ir.SetDomain)
+                and isinstance(parameter.domain.set, ir.Read)
+                and parameter.domain.set.keys
+            )
             kind: object = (action.name, parameter.name) if keyed else parameter.domain
             key = (kind, used.get(kind, 0))
             used[kind] = key[1] + 1
@@ -242,7 +310,9 @@ class Encoder:
             executor.names[parameter.name] = pool[key].value
         return arguments
 
-    def run(self, executor: Executor, action: ir.Action, literal: Literal, arguments: list[Value]) -> tuple[Taken, Variables]:
+    def run(
+        self, executor: Executor, action: ir.Action, literal: Literal, arguments: list[Value]
+    ) -> tuple[Taken, Variables]:
         """Execute an action with given arguments. Returns whether it is enabled or has no value, and the state after it."""
         executor.names = dict(zip((p.name for p in action.parameters), arguments, strict=True))
         executor.run(action.body)
@@ -252,7 +322,9 @@ class Encoder:
 
     # --- properties
 
-    def holds(self, prop: ir.Property, state: Variables, after: Variables | None = None) -> tuple[Literal, Literal]:
+    def holds(
+        self, prop: ir.Property, state: Variables, after: Variables | None = None
+    ) -> tuple[Literal, Literal]:
         """Whether a property is true, and whether it has no value."""
         evaluator = Evaluator(self.algebra, state, after)
         found = evaluator.truth(prop.body)

@@ -41,15 +41,21 @@ class Precedence:
         after = {sort: list(used) for sort, used in self.used.items()}
         for taken in move.actions:
             used = {sort: list(literals) for sort, literals in self.used.items()}
-            arguments = [(p.type, v) for p, v in zip(taken.action.parameters, taken.arguments, strict=True)]
+            arguments = [
+                (p.type, v) for p, v in zip(taken.action.parameters, taken.arguments, strict=True)
+            ]
             conditions += self._use(used, taken.literal, arguments)
             for sort, literals in used.items():
                 fresh = (self.circuit.both(taken.literal, x) for x in literals)
-                after[sort] = [self.circuit.any_of((x, y)) for x, y in zip(after[sort], fresh, strict=True)]
+                after[sort] = [
+                    self.circuit.any_of((x, y)) for x, y in zip(after[sort], fresh, strict=True)
+                ]
         self.used = after
         return conditions
 
-    def _use(self, used: dict[Type, list[Literal]], taken: Literal, arguments: list[tuple[Type, Value]]) -> list[Literal]:
+    def _use(
+        self, used: dict[Type, list[Literal]], taken: Literal, arguments: list[tuple[Type, Value]]
+    ) -> list[Literal]:
         conditions: list[Literal] = []
         for type_, element in arguments:
             if not isinstance(element, Element) or type_ not in used:
@@ -57,5 +63,7 @@ class Precedence:
             before = used[type_]
             for i, chosen in enumerate(element.literals[1:]):
                 conditions.append(self.circuit.any_of((-taken, -chosen, before[i])))
-            used[type_] = [self.circuit.any_of((x, y)) for x, y in zip(before, element.literals, strict=True)]
+            used[type_] = [
+                self.circuit.any_of((x, y)) for x, y in zip(before, element.literals, strict=True)
+            ]
         return conditions

@@ -44,11 +44,18 @@ class Unrolling:
         steps = [move.decode(domains, answer) for move in self.moves[:count]]
         for number, step in enumerate(steps, start=1):
             if not leads(self.protocol, states[number - 1], step, states[number]):
-                raise EngineError(f"internal error: CPython takes step {number} of the solver's behaviour, {step}, otherwise; please report it")
+                raise EngineError(
+                    f"internal error: CPython takes step {number} of the solver's behaviour, {step}, otherwise; please report it"
+                )
         return states, steps
 
 
-def evaluate(protocol: Protocol, properties: Iterable[ir.Property], states: Sequence[State], shown: State | None = None) -> None:
+def evaluate(
+    protocol: Protocol,
+    properties: Iterable[ir.Property],
+    states: Sequence[State],
+    shown: State | None = None,
+) -> None:
     """Evaluate properties at the end of a behaviour. SpecError, with the state `shown`, for an expression without a value."""
     for prop in properties:
         if not prop.on_step or len(states) > 1:

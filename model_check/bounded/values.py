@@ -121,13 +121,21 @@ class Domains:
     def __init__(self, protocol: Protocol, mask_limit: int = MASK_LIMIT) -> None:
         self.protocol, self.mask_limit = protocol, mask_limit
         self._sizes = protocol.context.sizes
-        self.values: Callable[[Type], list[Any]] = functools.cache(lambda type_: list(self._enumerate(type_)))
+        self.values: Callable[[Type], list[Any]] = functools.cache(
+            lambda type_: list(self._enumerate(type_))
+        )
         """All values of a type in order, as CPython has them. Only for types with few values."""
-        self.member: Callable[[Type, int], Value] = functools.cache(lambda of, number: self.constant(of, self.values(of)[number]))
+        self.member: Callable[[Type, int], Value] = functools.cache(
+            lambda of, number: self.constant(of, self.values(of)[number])
+        )
         """The constant member with a number in its type's domain."""
-        self.members: Callable[[Type], list[Value]] = functools.cache(lambda of: [self.member(of, i) for i in range(self.count(of))])
+        self.members: Callable[[Type], list[Value]] = functools.cache(
+            lambda of: [self.member(of, i) for i in range(self.count(of))]
+        )
         """All constant members of a type with few values, in order."""
-        self.numbers: Callable[[Type], dict[Value, int]] = functools.cache(lambda of: {m: i for i, m in enumerate(self.members(of))})
+        self.numbers: Callable[[Type], dict[Value, int]] = functools.cache(
+            lambda of: {m: i for i, m in enumerate(self.members(of))}
+        )
         """The number of each of these."""
 
     def size(self, type_: Type) -> int:
@@ -153,7 +161,10 @@ class Domains:
                 return sum(self.count(of) ** length for length in range(self.capacity(type_) + 1))
             case WindowType(of=of):
                 capacity = self.capacity(type_)
-                return sum((capacity + 1 - length) * self.count(of) ** length for length in range(capacity + 1))
+                return sum(
+                    (capacity + 1 - length) * self.count(of) ** length
+                    for length in range(capacity + 1)
+                )
             case _:
                 return self.size(type_)
 
@@ -162,21 +173,34 @@ class Domains:
             case OptionType(of=of):
                 yield from (None, *self.values(of))
             case RecordType(cls=cls, fields=fields):
-                yield from (cls(*parts) for parts in itertools.product(*(self.values(t) for _, t in fields)))
+                yield from (
+                    cls(*parts) for parts in itertools.product(*(self.values(t) for _, t in fields))
+                )
             case MapType(keys=keys, value=of):
                 combined = list(itertools.product(*(elements_of(k, self._sizes) for k in keys)))
                 for entries in itertools.product(self.values(of), repeat=len(combined)):
-                    yield Map({(k if len(k) > 1 else k[0]): entry for k, entry in zip(combined, entries, strict=True)})
+                    yield Map(
+                        {
+                            (k if len(k) > 1 else k[0]): entry
+                            for k, entry in zip(combined, entries, strict=True)
+                        }
+                    )
             case SetType(of=of):
                 members = self.values(of)
-                yield from (frozenset(m for i, m in enumerate(members) if mask >> i & 1) for mask in range(1 << len(members)))
+                yield from (
+                    frozenset(m for i, m in enumerate(members) if mask >> i & 1)
+                    for mask in range(1 << len(members))
+                )
             case SeqType(index=index, of=of) | WindowType(index=index, of=of):
                 capacity = self.capacity(type_)
                 befores = range(capacity + 1) if isinstance(type_, WindowType) else (0,)
                 kind: Any = Window if isinstance(type_, WindowType) else Seq
                 for before in befores:
                     for length in range(capacity + 1 - before):
-                        yield from (kind(index.cls, before, entries) for entries in itertools.product(self.values(of), repeat=length))
+                        yield from (
+                            kind(index.cls, before, entries)
+                            for entries in itertools.product(self.values(of), repeat=length)
+                        )
             case _:
                 yield from elements_of(type_, self._sizes)
 
@@ -205,15 +229,26 @@ class Domains:
             case RecordType(fields=fields):
                 return Record(tuple(self.constant(t, getattr(value, name)) for name, t in fields))
             case SetType(of=of) if self.small(of):
-                return Mask(of, tuple((i, TRUE) for i, m in enumerate(self.values(of)) if m in value))
+                return Mask(
+                    of, tuple((i, TRUE) for i, m in enumerate(self.values(of)) if m in value)
+                )
             case SetType(of=of):
                 return Slots(tuple((TRUE, self.constant(of, m)) for m in sorted(value, key=repr)))
             case SeqType(index=index, of=of) | WindowType(index=index, of=of):
                 held = {int(i): self.constant(of, value[i]) for i in value.indices()}
                 entries = tuple(held.get(i) for i in range(1, self.capacity(type_) + 1))
-                return Entries(self.element(index, int(value.after)), self.element(index, int(value.last)), entries)
+                return Entries(
+                    self.element(index, int(value.after)),
+                    self.element(index, int(value.last)),
+                    entries,
+                )
             case MapType(value=of):
-                return Table(tuple((k, self.constant(of, v)) for k, (_, v) in zip(self.keys(type_), value.items(), strict=True)))
+                return Table(
+                    tuple(
+                        (k, self.constant(of, v))
+                        for k, (_, v) in zip(self.keys(type_), value.items(), strict=True)
+                    )
+                )
             case _:
                 raise AssertionError(type_)
 
@@ -223,7 +258,10 @@ class Domains:
 
     def state(self, state: State) -> Variables:
         """The circuit of a whole state."""
-        return {name: self.constant(self.protocol.ir.variable(name).type, value) for name, value in state.items()}
+        return {
+            name: self.constant(self.protocol.ir.variable(name).type, value)
+            for name, value in state.items()
+        }
 
     # --- from a model back to CPython
 
@@ -235,20 +273,43 @@ class Domains:
             case ((SortType() | EnumType()), Element()):
                 return self.values(type_)[self._number(answer, value)]
             case OptionType(of=of), Optional(there, inner):
-                return self.decode(answer, of, inner) if inner is not None and answer.value(there) else None
+                return (
+                    self.decode(answer, of, inner)
+                    if inner is not None and answer.value(there)
+                    else None
+                )
             case RecordType(cls=cls, fields=fields), Record(parts):
-                return cls(*(self.decode(answer, t, part) for (_, t), part in zip(fields, parts, strict=True)))
+                return cls(
+                    *(
+                        self.decode(answer, t, part)
+                        for (_, t), part in zip(fields, parts, strict=True)
+                    )
+                )
             case SetType(of=of), Mask(bits=bits):
                 return frozenset(self.values(of)[i] for i, literal in bits if answer.value(literal))
             case SetType(of=of), Slots(members):
-                return frozenset(self.decode(answer, of, member) for there, member in members if answer.value(there))
-            case ((SeqType(index=index, of=of) | WindowType(index=index, of=of)), Entries(after, last, entries)):
+                return frozenset(
+                    self.decode(answer, of, member)
+                    for there, member in members
+                    if answer.value(there)
+                )
+            case (
+                (SeqType(index=index, of=of) | WindowType(index=index, of=of)),
+                Entries(after, last, entries),
+            ):
                 before, end = self._number(answer, after), self._number(answer, last)
-                held = tuple(self.decode(answer, of, e) for e in entries[before:end] if e is not None)
+                held = tuple(
+                    self.decode(answer, of, e) for e in entries[before:end] if e is not None
+                )
                 kind: Any = Window if isinstance(type_, WindowType) else Seq
                 return kind(index.cls, before, held)
             case MapType(keys=keys, value=of), Table(entries):
-                found = {tuple(self.values(s)[n] for s, n in zip(keys, k, strict=True)): self.decode(answer, of, v) for k, v in entries}
+                found = {
+                    tuple(self.values(s)[n] for s, n in zip(keys, k, strict=True)): self.decode(
+                        answer, of, v
+                    )
+                    for k, v in entries
+                }
                 return Map({(k if len(k) > 1 else k[0]): v for k, v in found.items()})
             case _:
                 raise AssertionError((type_, value))
@@ -259,7 +320,12 @@ class Domains:
 
     def decode_state(self, answer: Answer, state: Variables) -> State:
         """The CPython state of a circuit in a model."""
-        found: State = type(self.protocol).state_of(**{v.name: self.decode(answer, v.type, state[v.name]) for v in self.protocol.ir.variables})  # type: ignore[assignment]  # the class builds its states
+        found: State = type(self.protocol).state_of(
+            **{
+                v.name: self.decode(answer, v.type, state[v.name])
+                for v in self.protocol.ir.variables
+            }
+        )  # type: ignore[assignment]  # the class builds its states
         return found
 
 
@@ -289,24 +355,49 @@ class Algebra:
             case Truth():
                 return Truth(self._bit([(c, v.literal) for c, v in cases if isinstance(v, Truth)]))
             case Element(literals):
-                return Element(tuple(self._bit([(c, v.literals[i]) for c, v in cases if isinstance(v, Element)]) for i in range(len(literals))))
+                return Element(
+                    tuple(
+                        self._bit([(c, v.literals[i]) for c, v in cases if isinstance(v, Element)])
+                        for i in range(len(literals))
+                    )
+                )
             case Number():
-                return self.gather((n, self.circuit.both(c, x)) for c, v in cases if isinstance(v, Number) for n, x in v.cases)
+                return self.gather(
+                    (n, self.circuit.both(c, x))
+                    for c, v in cases
+                    if isinstance(v, Number)
+                    for n, x in v.cases
+                )
             case Optional():
                 return self._choose_optional([(c, v) for c, v in cases if isinstance(v, Optional)])
             case Record(fields):
-                return Record(tuple(self.choose([(c, v.fields[i]) for c, v in cases if isinstance(v, Record)]) for i in range(len(fields))))
+                return Record(
+                    tuple(
+                        self.choose([(c, v.fields[i]) for c, v in cases if isinstance(v, Record)])
+                        for i in range(len(fields))
+                    )
+                )
             case Mask(of=of):
                 maps = [(c, dict(v.bits)) for c, v in cases if isinstance(v, Mask)]
                 numbers = sorted({i for _, bits in maps for i in bits})
-                return self.mask(of, {i: self._bit([(c, bits.get(i, FALSE)) for c, bits in maps]) for i in numbers})
+                return self.mask(
+                    of,
+                    {i: self._bit([(c, bits.get(i, FALSE)) for c, bits in maps]) for i in numbers},
+                )
             case Slots():
-                return self._choose_slots([(c, v.members) for c, v in cases if isinstance(v, Slots)])
+                return self._choose_slots(
+                    [(c, v.members) for c, v in cases if isinstance(v, Slots)]
+                )
             case Entries():
                 return self._choose_entries([(c, v) for c, v in cases if isinstance(v, Entries)])
             case Table():
                 tables = [(c, v.entries) for c, v in cases if isinstance(v, Table)]
-                return Table(tuple((key, self.choose([(c, entries[i][1]) for c, entries in tables])) for i, (key, _) in enumerate(tables[0][1])))
+                return Table(
+                    tuple(
+                        (key, self.choose([(c, entries[i][1]) for c, entries in tables]))
+                        for i, (key, _) in enumerate(tables[0][1])
+                    )
+                )
 
     def _bit(self, cases: Sequence[tuple[Literal, Literal]]) -> Literal:
         if len({x for _, x in cases}) == 1:
@@ -321,15 +412,27 @@ class Algebra:
         return self.choose(there) if there else None
 
     def _choose_optional(self, cases: Sequence[tuple[Literal, Optional]]) -> Optional:
-        return Optional(self._bit([(c, v.there) for c, v in cases]), self._perhaps([(c, v.value) for c, v in cases]))
+        return Optional(
+            self._bit([(c, v.there) for c, v in cases]),
+            self._perhaps([(c, v.value) for c, v in cases]),
+        )
 
     def _choose_entries(self, cases: Sequence[tuple[Literal, Entries]]) -> Entries:
-        after, last = self.choose([(c, v.after) for c, v in cases]), self.choose([(c, v.last) for c, v in cases])
+        after, last = (
+            self.choose([(c, v.after) for c, v in cases]),
+            self.choose([(c, v.last) for c, v in cases]),
+        )
         assert isinstance(after, Element) and isinstance(last, Element)
         length = len(cases[0][1].entries)
-        return Entries(after, last, tuple(self._perhaps([(c, v.entries[i]) for c, v in cases]) for i in range(length)))
+        return Entries(
+            after,
+            last,
+            tuple(self._perhaps([(c, v.entries[i]) for c, v in cases]) for i in range(length)),
+        )
 
-    def _choose_slots(self, cases: Sequence[tuple[Literal, tuple[tuple[Literal, Value], ...]]]) -> Slots:
+    def _choose_slots(
+        self, cases: Sequence[tuple[Literal, tuple[tuple[Literal, Value], ...]]]
+    ) -> Slots:
         """Choose between sets of slots.
 
         Slots that all cases have in common stay as they are. The others are chosen one by one, so the result has as many slots as the largest case.
@@ -344,7 +447,14 @@ class Algebra:
             filled = [(c, members[i]) for c, members in cases if i < len(members)]
             there = self.circuit.any_of(self.circuit.both(c, slot[0]) for c, slot in filled)
             if there != FALSE:
-                found.append((there, self.choose([(self.circuit.both(c, slot[0]), slot[1]) for c, slot in filled])))
+                found.append(
+                    (
+                        there,
+                        self.choose(
+                            [(self.circuit.both(c, slot[0]), slot[1]) for c, slot in filled]
+                        ),
+                    )
+                )
         return Slots(tuple(found))
 
     def mux(self, condition: Literal, then: Value, otherwise: Value) -> Value:
@@ -365,7 +475,9 @@ class Algebra:
             case Truth(x), Truth(y):
                 return self.circuit.same(x, y)
             case Element(x), Element(y):
-                return self.circuit.any_of(self.circuit.both(i, j) for i, j in zip(x, y, strict=True))
+                return self.circuit.any_of(
+                    self.circuit.both(i, j) for i, j in zip(x, y, strict=True)
+                )
             case Number(x), Number(y):
                 other = dict(y)
                 return self.circuit.any_of(self.circuit.both(i, other.get(n, FALSE)) for n, i in x)
@@ -375,12 +487,17 @@ class Algebra:
             case Record(x), Record(y):
                 return self.circuit.all_of(self.equal(v, w) for v, w in zip(x, y, strict=True))
             case Table(x), Table(y):
-                return self.circuit.all_of(self.equal(v, w) for (_, v), (_, w) in zip(x, y, strict=True))
+                return self.circuit.all_of(
+                    self.equal(v, w) for (_, v), (_, w) in zip(x, y, strict=True)
+                )
             case Entries(), Entries():
                 return self._equal_entries(a, b)
             case Mask(bits=x), Mask(bits=y):
                 one, other = dict(x), dict(y)
-                return self.circuit.all_of(self.circuit.same(one.get(i, FALSE), other.get(i, FALSE)) for i in one.keys() | other.keys())
+                return self.circuit.all_of(
+                    self.circuit.same(one.get(i, FALSE), other.get(i, FALSE))
+                    for i in one.keys() | other.keys()
+                )
             case _:
                 return self.circuit.both(self.subset(a, b), self.subset(b, a))
 
@@ -407,11 +524,15 @@ class Algebra:
         for number, condition in cases:
             if condition != FALSE:
                 found.setdefault(number, []).append(condition)
-        return Number(tuple((n, self.circuit.any_of(conditions)) for n, conditions in sorted(found.items())))
+        return Number(
+            tuple((n, self.circuit.any_of(conditions)) for n, conditions in sorted(found.items()))
+        )
 
     def combine(self, a: Number, b: Number, operation: Callable[[int, int], int]) -> Number:
         """The result of an operation on two numbers."""
-        return self.gather((operation(n, m), self.circuit.both(x, y)) for n, x in a.cases for m, y in b.cases)
+        return self.gather(
+            (operation(n, m), self.circuit.both(x, y)) for n, x in a.cases for m, y in b.cases
+        )
 
     def size(self, value: Value) -> Number:
         """The number of members of a set, or of entries of a sequence."""
@@ -436,7 +557,12 @@ class Algebra:
         if isinstance(value, Mask):
             return members
         return [
-            (self.circuit.all_of((there, *(-self.circuit.both(x, self.equal(m, member)) for x, m in members[:i]))), member)
+            (
+                self.circuit.all_of(
+                    (there, *(-self.circuit.both(x, self.equal(m, member)) for x, m in members[:i]))
+                ),
+                member,
+            )
             for i, (there, member) in enumerate(members)
         ]
 
@@ -457,7 +583,11 @@ class Algebra:
         given = [(there, v) for there, v in members if there != FALSE]
         if not self.domains.small(of):
             return Slots(tuple(given))
-        numbers = self.gather((number, self.circuit.both(there, match)) for there, value in given for number, match in self._numbers(of, value))
+        numbers = self.gather(
+            (number, self.circuit.both(there, match))
+            for there, value in given
+            for number, match in self._numbers(of, value)
+        )
         return Mask(of, numbers.cases)
 
     def _numbers(self, of: Type, value: Value) -> Iterator[tuple[int, Literal]]:
@@ -469,13 +599,23 @@ class Algebra:
 
     def contains(self, value: Value, element: Value) -> Literal:
         """Whether an element is in a set."""
-        if isinstance(value, Mask) and (number := self.domains.numbers(value.of).get(element)) is not None:
+        if (
+            isinstance(value, Mask)
+            and (number := self.domains.numbers(value.of).get(element)) is not None
+        ):
             return dict(value.bits).get(number, FALSE)
-        return self.circuit.any_of(self.circuit.both(there, self.equal(member, element)) for there, member in self.members(value))
+        return self.circuit.any_of(
+            self.circuit.both(there, self.equal(member, element))
+            for there, member in self.members(value)
+        )
 
     def insert(self, value: Value, new: Value) -> Value:
         """A set with the members of another one. Each takes a slot of its own."""
-        return Slots((*value.members, *self.members(new))) if isinstance(value, Slots) else self.union(value, new)
+        return (
+            Slots((*value.members, *self.members(new)))
+            if isinstance(value, Slots)
+            else self.union(value, new)
+        )
 
     def union(self, a: Value, b: Value) -> Value:
         """Union."""
@@ -486,37 +626,66 @@ class Algebra:
     def intersection(self, a: Value, b: Value) -> Value:
         """Intersection."""
         if isinstance(a, Slots):
-            return Slots(tuple((self.circuit.both(there, self.contains(b, member)), member) for there, member in a.members))
+            return Slots(
+                tuple(
+                    (self.circuit.both(there, self.contains(b, member)), member)
+                    for there, member in a.members
+                )
+            )
         return self._bitwise(a, b, self.circuit.both)
 
     def difference(self, a: Value, b: Value) -> Value:
         """Difference."""
         if isinstance(a, Slots):
-            return Slots(tuple((self.circuit.both(there, -self.contains(b, member)), member) for there, member in a.members))
+            return Slots(
+                tuple(
+                    (self.circuit.both(there, -self.contains(b, member)), member)
+                    for there, member in a.members
+                )
+            )
         return self._bitwise(a, b, lambda x, y: self.circuit.both(x, -y))
 
     def _bitwise(self, a: Value, b: Value, gate: Callable[[Literal, Literal], Literal]) -> Mask:
         assert isinstance(a, Mask) and isinstance(b, Mask)
         one, other = dict(a.bits), dict(b.bits)
-        return self.mask(a.of, {i: gate(one.get(i, FALSE), other.get(i, FALSE)) for i in one.keys() | other.keys()})
+        return self.mask(
+            a.of,
+            {i: gate(one.get(i, FALSE), other.get(i, FALSE)) for i in one.keys() | other.keys()},
+        )
 
     def subset(self, a: Value, b: Value) -> Literal:
         """Whether a set is a subset of another."""
         if isinstance(a, Mask) and isinstance(b, Mask):
             other = dict(b.bits)
-            return self.circuit.all_of(self.circuit.any_of((-x, other.get(i, FALSE))) for i, x in a.bits)
+            return self.circuit.all_of(
+                self.circuit.any_of((-x, other.get(i, FALSE))) for i, x in a.bits
+            )
         kept = set(self.members(b))
-        return self.circuit.all_of(self.circuit.any_of((-slot[0], self.contains(b, slot[1]))) for slot in self.members(a) if slot not in kept)
+        return self.circuit.all_of(
+            self.circuit.any_of((-slot[0], self.contains(b, slot[1])))
+            for slot in self.members(a)
+            if slot not in kept
+        )
 
     # --- sequences
 
-    def moved(self, value: Entries, by: Sequence[tuple[Literal, int]], length: dict[int, Literal]) -> Entries:
+    def moved(
+        self, value: Entries, by: Sequence[tuple[Literal, int]], length: dict[int, Literal]
+    ) -> Entries:
         """The entries of a sequence, each so many positions further to the front, with a new length."""
         places = range(1, len(value.entries) + 1)
-        held = [self._perhaps([(x, value.entries[i + n - 1]) for x, n in by if x != FALSE and i + n in places]) for i in places]
+        held = [
+            self._perhaps(
+                [(x, value.entries[i + n - 1]) for x, n in by if x != FALSE and i + n in places]
+            )
+            for i in places
+        ]
         last = Element(tuple(length.get(n, FALSE) for n in range(len(value.last.literals))))
         return Entries(Element((TRUE, *(FALSE for _ in last.literals[1:]))), last, tuple(held))
 
     def occupied(self, value: Entries, position: int) -> Literal:
         """Whether a sequence or window holds an entry at a position."""
-        return self.circuit.both(self.circuit.any_of(value.after.literals[:position]), self.circuit.any_of(value.last.literals[position:]))
+        return self.circuit.both(
+            self.circuit.any_of(value.after.literals[:position]),
+            self.circuit.any_of(value.last.literals[position:]),
+        )

@@ -17,13 +17,19 @@ from spec.language import Protocol, Scope, Sort, State, Step, ir
 from spec.language.types import SortType
 
 
-def with_distinct_values(protocol: Protocol, trace: Trace, explanation: Explanation) -> tuple[Trace, Explanation]:
+def with_distinct_values(
+    protocol: Protocol, trace: Trace, explanation: Explanation
+) -> tuple[Trace, Explanation]:
     """The counterexample with a new value for each free choice. If the protocol does not allow that, the counterexample as it is."""
     for name, sort in _single_values(protocol).items():
         choices = sum(_chooses(protocol, step, sort) for step, _ in trace.steps)
         if choices < 2:
             continue
-        wider = type(protocol)(Scope(**{**protocol.scope.sizes, name: choices}), without=tuple(protocol.without), quorums=protocol.quorum_systems)
+        wider = type(protocol)(
+            Scope(**{**protocol.scope.sizes, name: choices}),
+            without=tuple(protocol.without),
+            quorums=protocol.quorum_systems,
+        )
         found = _repeated(wider, trace, sort)
         if found is not None:
             try:
@@ -35,8 +41,14 @@ def with_distinct_values(protocol: Protocol, trace: Trace, explanation: Explanat
 
 def _single_values(protocol: Protocol) -> dict[str, SortType]:
     """The sorts with one element in this scope that are only data: no variable has an entry for each element, and they form no quorums."""
-    others = {key.name for variable in protocol.ir.variables for key in variable.keys} | ir.sorts_with_quorums(protocol.ir)
-    return {n: s for n, s in protocol.sort_names().items() if not s.ordered and s.name not in others and protocol.scope.sizes[n] == 1}
+    others = {
+        key.name for variable in protocol.ir.variables for key in variable.keys
+    } | ir.sorts_with_quorums(protocol.ir)
+    return {
+        n: s
+        for n, s in protocol.sort_names().items()
+        if not s.ordered and s.name not in others and protocol.scope.sizes[n] == 1
+    }
 
 
 def _chooses(protocol: Protocol, step: Step, sort: SortType) -> bool:
@@ -48,7 +60,9 @@ def _repeated(protocol: Protocol, trace: Trace, sort: SortType) -> Trace | None:
     """The same steps, with the next unused element for each free choice. None if there is no such run."""
     value = sort.cls
     assert issubclass(value, Sort)
-    same: Permutation = {value(number): value(0) for number in range(1, protocol.context.sizes[value])}
+    same: Permutation = {
+        value(number): value(0) for number in range(1, protocol.context.sizes[value])
+    }
     state, used, steps = trace.initial, 0, list[tuple[Step, State]]()
     for wanted, after in trace.steps:
         new = _chooses(protocol, wanted, sort)

@@ -28,13 +28,17 @@ def estimate(levels: Sequence[int], max_depth: int | None = None) -> tuple[int, 
     if len(levels) < _FEWEST_LEVELS:
         return None
     growth = np.diff(np.log(levels))
-    totals = [_total(levels, growth, max(4, int(len(growth) * share)), max_depth) for share in _SHARES]
+    totals = [
+        _total(levels, growth, max(4, int(len(growth) * share)), max_depth) for share in _SHARES
+    ]
     if max(totals) > min(_LARGEST, _MOST_SPREAD * min(totals)):
         return None
     return max(sum(levels), int(min(totals) / _MARGIN)), int(max(totals) * _MARGIN)
 
 
-def _total(levels: Sequence[int], growth: npt.NDArray[np.float64], count: int, max_depth: int | None) -> float:
+def _total(
+    levels: Sequence[int], growth: npt.NDArray[np.float64], count: int, max_depth: int | None
+) -> float:
     """All states, if growth goes on along the line through its last `count` values."""
     slope, start = np.polyfit(np.arange(len(growth) - count, len(growth)), growth[-count:], 1)
     total, size, step = float(sum(levels)), float(levels[-1]), len(growth)

@@ -22,7 +22,9 @@ def with_actions(protocol: Protocol, names: Collection[str]) -> Protocol:
         actions=tuple(action for action in whole.actions if action.name in names),
         properties=tuple(p for p in whole.properties if p.kind != "witness"),
     )
-    derived: type[Protocol] = type(cls.__name__, (cls,), {"__module__": cls.__module__, "ir": fewer})
+    derived: type[Protocol] = type(
+        cls.__name__, (cls,), {"__module__": cls.__module__, "ir": fewer}
+    )
     return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
 
 

@@ -13,7 +13,16 @@ from functools import cached_property
 from typing import Any
 
 from model_check.behaviour.deadlock import is_deadlock
-from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, abstraction, attempts, guarded, may_end, successors, well_typed
+from model_check.behaviour.evaluation import (
+    DEADLOCK,
+    TYPE_INVARIANT,
+    abstraction,
+    attempts,
+    guarded,
+    may_end,
+    successors,
+    well_typed,
+)
 from model_check.explore import memory
 from model_check.explore.audit.sample import Sample
 from model_check.explore.contract import (
@@ -66,7 +75,10 @@ def permute(value: Any, mapping: Permutation) -> Any:
         case Sort():
             return mapping.get(value, value)
         case State():
-            return State(tuple(n for n, _ in value.items()), tuple(permute(v, mapping) for _, v in value.items()))
+            return State(
+                tuple(n for n, _ in value.items()),
+                tuple(permute(v, mapping) for _, v in value.items()),
+            )
         case Map():
             moved = {permute(k, mapping): permute(v, mapping) for k, v in value.items()}
             # Keep the order of the keys: a map's hash depends on it.
@@ -78,7 +90,9 @@ def permute(value: Any, mapping: Permutation) -> Any:
         case tuple():
             return tuple(permute(v, mapping) for v in value)
         case Seq() | Window():
-            return type(value)(value.index, int(value.after), tuple(permute(e, mapping) for e in value.entries))
+            return type(value)(
+                value.index, int(value.after), tuple(permute(e, mapping) for e in value.entries)
+            )
         case _ if is_dataclass(value) and not isinstance(value, type):
             return type(value)(*(permute(getattr(value, f.name), mapping) for f in fields(value)))
         case _:
@@ -94,19 +108,33 @@ def permutations(protocol: Protocol) -> list[Permutation]:
         size = protocol.scope.sizes[name]
         system = protocol.quorum_systems.get(name)
         if system is not None and not symmetric(system, size):
-            raise IonianError(f"symmetry: the quorum system of `{name}` tells its members apart; check without symmetry, or with majorities")
+            raise IonianError(
+                f"symmetry: the quorum system of `{name}` tells its members apart; check without symmetry, or with majorities"
+            )
         members = elements(sort.cls, size)
-        choices.append([dict(zip(members, order, strict=True)) for order in itertools.permutations(members)])
-    combined = [{k: v for part in parts for k, v in part.items()} for parts in itertools.product(*choices)]
+        choices.append(
+            [dict(zip(members, order, strict=True)) for order in itertools.permutations(members)]
+        )
+    combined = [
+        {k: v for part in parts for k, v in part.items()} for parts in itertools.product(*choices)
+    ]
     return [mapping for mapping in combined if any(k is not v for k, v in mapping.items())]
 
 
 class Checks:
     """The properties, witnesses and constraints of one protocol, evaluated on states and steps."""
 
-    def __init__(self, protocol: Protocol, properties: tuple[str, ...] | None, constraints: tuple[str, ...], refinement: str | None = None) -> None:
+    def __init__(
+        self,
+        protocol: Protocol,
+        properties: tuple[str, ...] | None,
+        constraints: tuple[str, ...],
+        refinement: str | None = None,
+    ) -> None:
         def chosen(kind: str) -> list[ir.Property]:
-            return [p for p in protocol.ir.of_kind(kind) if properties is None or p.name in properties]
+            return [
+                p for p in protocol.ir.of_kind(kind) if properties is None or p.name in properties
+            ]
 
         self.protocol = protocol
         self.typed = properties is None or TYPE_INVARIANT in properties
@@ -128,7 +156,9 @@ class Checks:
 
     def step(self, state: State, after: State) -> str:
         """The first action property that a step violates; empty if there is none."""
-        found = next((p.name for p in self.action_properties if not self.holds(p, state, after)), "")
+        found = next(
+            (p.name for p in self.action_properties if not self.holds(p, state, after)), ""
+        )
         if not found and self.mapping is not None and not self.mapping.allows(state, after):
             return self.mapping.refinement.name
         return found
@@ -143,11 +173,17 @@ class Checks:
                 return BY_STUTTER + prop.name
         return ""
 
-    def witness(self, reached: dict[str, int | None], depth: int, state: State, after: State | None = None) -> None:
+    def witness(
+        self, reached: dict[str, int | None], depth: int, state: State, after: State | None = None
+    ) -> None:
         """Note the depth of the witnesses that a state (or the step to `after`) shows for the first time, or sooner than before."""
         for witness in self.witnesses:
             known = reached[witness.name]
-            if witness.on_step == (after is not None) and (known is None or depth < known) and self.holds(witness, state, after):
+            if (
+                witness.on_step == (after is not None)
+                and (known is None or depth < known)
+                and self.holds(witness, state, after)
+            ):
                 reached[witness.name] = depth
 
     def expands(self, state: State) -> bool:
@@ -217,7 +253,11 @@ class _Search:
     def roots(self) -> list[_Node]:
         """Enter the initial (or start) states."""
         with guarded(self.protocol, "init", None):
-            states = self.protocol.initial_states() if self.options.start is None else list(self.options.start)
+            states = (
+                self.protocol.initial_states()
+                if self.options.start is None
+                else list(self.options.start)
+            )
         found = []
         for number, state in enumerate(map(self.reduction.forget, states)):
             if self.known(state) is None:
@@ -266,8 +306,16 @@ class _Search:
         """The steps of a state that the search takes: position, action, state after."""
         enabled = self.enabled(state)
         if self.reduction.sent:
-            every = [(position, action, self.reduction.forget(after)) for position, action, after in enabled]
-            enabled = iter(next(([step] for step in every if only_sends(self.reduction.sent, state, step[2])), every))
+            every = [
+                (position, action, self.reduction.forget(after))
+                for position, action, after in enabled
+            ]
+            enabled = iter(
+                next(
+                    ([step] for step in every if only_sends(self.reduction.sent, state, step[2])),
+                    every,
+                )
+            )
         return enabled
 
     def enabled(self, state: State) -> Iterator[tuple[int, str, State]]:
@@ -308,7 +356,18 @@ class _Search:
         busiest = max(self.outcome.coverage.items(), key=lambda item: item[1].new)[0]
         out = self.outcome
         expected = estimate(out.levels[:-1], self.options.max_depth)
-        self.options.progress(Progress(depth, out.distinct_states, out.generated_states, out.seconds, out.memory, self.frontier, busiest, expected))
+        self.options.progress(
+            Progress(
+                depth,
+                out.distinct_states,
+                out.generated_states,
+                out.seconds,
+                out.memory,
+                self.frontier,
+                busiest,
+                expected,
+            )
+        )
 
     def run(self) -> Outcome:
         """Run the search. However it ends, the result has all figures so far."""

@@ -37,7 +37,9 @@ def end_above(limit: int, needed: int) -> None:
         raise Stopped(f"memory limit of {in_bytes(limit)}")
 
 
-def _container_limits(groups: Path = Path("/proc/self/cgroup"), mounts: Path = Path("/sys/fs/cgroup")) -> Iterator[int]:
+def _container_limits(
+    groups: Path = Path("/proc/self/cgroup"), mounts: Path = Path("/sys/fs/cgroup")
+) -> Iterator[int]:
     """The limits of the control groups around this process (Linux, both versions), in bytes."""
     if not groups.exists():
         return
@@ -45,7 +47,9 @@ def _container_limits(groups: Path = Path("/proc/self/cgroup"), mounts: Path = P
         _, controllers, path = line.split(":", 2)
         if controllers not in ("", "memory"):
             continue
-        folder, name = (mounts / "memory", "memory.limit_in_bytes") if controllers else (mounts, "memory.max")
+        folder, name = (
+            (mounts / "memory", "memory.limit_in_bytes") if controllers else (mounts, "memory.max")
+        )
         # Within a container the path may be the host's. Its folders are then missing, and the container's own limit is at the top.
         for group in (folder / path[1:], *(folder / path[1:]).parents):
             found = group / name

@@ -18,9 +18,26 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from model_check.behaviour.evaluation import attempts, guarded
-from model_check.explore.contract import ActionCoverage, Figures, Progress, Violation, ending_in_order
+from model_check.explore.contract import (
+    ActionCoverage,
+    Figures,
+    Progress,
+    Violation,
+    ending_in_order,
+)
 from model_check.explore.interpreter import Checks
-from model_check.explore.walk_guide import Guide, new_guide, note_actions, note_value, plan_walk, planned, tries, watched, wear, weighted_action
+from model_check.explore.walk_guide import (
+    Guide,
+    new_guide,
+    note_actions,
+    note_value,
+    plan_walk,
+    planned,
+    tries,
+    watched,
+    wear,
+    weighted_action,
+)
 from spec.language import Protocol, State
 from spec.language.errors import LeavesScope
 
@@ -94,7 +111,10 @@ class Walker:
         self.protocol, self.task = protocol, task
         self.draws = Draws(task.seed)
         self.checks = Checks(protocol, task.properties, ())
-        self.met = Walked(coverage={a.name: ActionCoverage() for a in protocol.ir.actions}, witnesses={w.name: None for w in self.checks.witnesses})
+        self.met = Walked(
+            coverage={a.name: ActionCoverage() for a in protocol.ir.actions},
+            witnesses={w.name: None for w in self.checks.witnesses},
+        )
         self.met.taken = dict.fromkeys(self.met.coverage, 0)
         self.guide = task.guide(protocol)
         self.marks: dict[str, dict[object, int]] = {name: {} for name in watched(protocol.ir)}
@@ -113,7 +133,17 @@ class Walker:
                 self.walk()
                 if self.task.progress is not None:
                     busiest = max(met.coverage.items(), key=lambda item: item[1].new)[0]
-                    self.task.progress(Progress(met.walks, len(self.seen), met.steps, time.perf_counter() - began, 0, 0, busiest))
+                    self.task.progress(
+                        Progress(
+                            met.walks,
+                            len(self.seen),
+                            met.steps,
+                            time.perf_counter() - began,
+                            0,
+                            0,
+                            busiest,
+                        )
+                    )
         met.seconds, met.distinct_states = time.perf_counter() - began, len(self.seen)
         return met
 
@@ -163,7 +193,9 @@ class Walker:
                 if move.position == wanted:
                     return move
         if self.guide:
-            return self._guided_step(state, [moving.get(action.name, []) for action in self.protocol.ir.actions])
+            return self._guided_step(
+                state, [moving.get(action.name, []) for action in self.protocol.ir.actions]
+            )
         return self._one_of(list(moving.values())[self.draws.below(len(moving))])
 
     def _one_of(self, steps: list[_Move]) -> _Move:
@@ -175,7 +207,9 @@ class Walker:
         for number, mark in enumerate(self._marks(state)):
             note_value(guide, number, mark, self.path, len(self.path))
         note_actions(guide, counts, self.path, len(self.path))
-        drawn = [self._one_of(by_action[weighted_action(guide, counts)]) for _ in range(tries(guide))]
+        drawn = [
+            self._one_of(by_action[weighted_action(guide, counts)]) for _ in range(tries(guide))
+        ]
         return min(drawn, key=self._wear)
 
     def _wear(self, move: _Move) -> int:

@@ -57,8 +57,26 @@ class RefinementResult(Result):
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
         asked = ("abstract", "mapping", "engine", "symmetry", "eager", "cover", "ignored")
-        figures = ("distinct_states", "transitions", "depth", "seconds", "compile_seconds", "objection", "hidden", "audited_states")
-        return self.select(*asked, "verdict", "stopped", *figures, "trace", "images", "warnings", max_depth=self.bounds.max_depth)
+        figures = (
+            "distinct_states",
+            "transitions",
+            "depth",
+            "seconds",
+            "compile_seconds",
+            "objection",
+            "hidden",
+            "audited_states",
+        )
+        return self.select(
+            *asked,
+            "verdict",
+            "stopped",
+            *figures,
+            "trace",
+            "images",
+            "warnings",
+            max_depth=self.bounds.max_depth,
+        )
 
 
 def mapping_to(protocol: type[Protocol], abstract: type[Protocol]) -> ir.Refinement:
@@ -68,7 +86,9 @@ def mapping_to(protocol: type[Protocol], abstract: type[Protocol]) -> ir.Refinem
             return found
     there = ", ".join(r.target.__name__ for r in protocol.ir.refinements)
     others = f" (it maps to {there})" if there else ""
-    raise IonianError(f"{protocol.ir.name} has no refinement mapping to {abstract.ir.name}{others}; write one with @refines({abstract.ir.name})")
+    raise IonianError(
+        f"{protocol.ir.name} has no refinement mapping to {abstract.ir.name}{others}; write one with @refines({abstract.ir.name})"
+    )
 
 
 def _is_copy(one: type[Protocol], other: type[Protocol]) -> bool:
@@ -130,17 +150,29 @@ def _refine_by_all(
     """Check a mapping, then all others to the same protocol."""
     result = _refine_by(protocol, mapping, options, on)
     for other in protocol.ir.refinements:
-        if other.target is mapping.target and other.name != mapping.name and result.verdict == "holds":
-            further = _refine_by(protocol, other, replace(options, refinement=other.name, save=None), on)
+        if (
+            other.target is mapping.target
+            and other.name != mapping.name
+            and result.verdict == "holds"
+        ):
+            further = _refine_by(
+                protocol, other, replace(options, refinement=other.name, save=None), on
+            )
             if further.verdict != "holds":
                 return further
             result.checked += further.checked
     return result
 
 
-def _refine_by(protocol: Protocol, mapping: ir.Refinement, options: Options, on: str | None) -> RefinementResult:
+def _refine_by(
+    protocol: Protocol, mapping: ir.Refinement, options: Options, on: str | None
+) -> RefinementResult:
     """Check one of the mappings to an abstract protocol."""
-    result = RefinementResult(**vars(search(protocol, options, on)), abstract=mapping.target.__name__, mapping=mapping.name)
+    result = RefinementResult(
+        **vars(search(protocol, options, on)),
+        abstract=mapping.target.__name__,
+        mapping=mapping.name,
+    )
     if in_time(options.max_time, lambda: _confirmed(protocol, result)) is None:
         result.trace, result.stopped = None, f"time limit of {options.max_time:g} s"
     return result
@@ -149,12 +181,21 @@ def _refine_by(protocol: Protocol, mapping: ir.Refinement, options: Options, on:
 def _confirmed(protocol: Protocol, result: RefinementResult) -> RefinementResult:
     """The result, after CPython has checked the initial states and confirmed a violation."""
     judge = RefinementMapping(protocol, result.mapping)
-    trace = next((Trace(result.origin, s) for s in protocol.initial_states() if not judge.allows_initially(s)), result.trace)
+    trace = next(
+        (
+            Trace(result.origin, s)
+            for s in protocol.initial_states()
+            if not judge.allows_initially(s)
+        ),
+        result.trace,
+    )
     if trace is not None:
         result.trace, result.images = (
             replace(trace, violates=result.mapping),
             refused_images(protocol, result.mapping, trace),
         )
         if not result.images:
-            raise EngineError(f"internal error: the engine refuses step {len(trace.steps)}, CPython finds it allowed; please report it")
+            raise EngineError(
+                f"internal error: the engine refuses step {len(trace.steps)}, CPython finds it allowed; please report it"
+            )
     return result

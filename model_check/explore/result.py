@@ -91,12 +91,52 @@ class Result(EngineResult, Outcome):
     @property
     def collision_chance(self) -> float:
         """The probability of a fingerprint collision, which can hide a state; 0 if states were compared in full."""
-        return 0.0 if self.exact else min(1.0, self.distinct_states**2 / 2.0 ** (self.fingerprint_bits + 1))
+        return (
+            0.0
+            if self.exact
+            else min(1.0, self.distinct_states**2 / 2.0 ** (self.fingerprint_bits + 1))
+        )
 
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
-        figures = ("distinct_states", "generated_states", "depth", "seconds", "compile_seconds", "memory", "collision_chance", "scope_ends", "endless_ends")
-        asked = ("engine", "search", "symmetry", "eager", "cover", "ignored", "bounds", "properties")
-        found = ("explanation", "trace", "coverage", "witnesses", "vacuous", "needs_history", "warnings")
-        gate = ("objection", "not_checked", "unjudged", "hidden", "audited_states", "untested_rules")
-        return self.select(*asked, "verdict", "stopped", *figures, *found, *gate, property=self.property or None)
+        figures = (
+            "distinct_states",
+            "generated_states",
+            "depth",
+            "seconds",
+            "compile_seconds",
+            "memory",
+            "collision_chance",
+            "scope_ends",
+            "endless_ends",
+        )
+        asked = (
+            "engine",
+            "search",
+            "symmetry",
+            "eager",
+            "cover",
+            "ignored",
+            "bounds",
+            "properties",
+        )
+        found = (
+            "explanation",
+            "trace",
+            "coverage",
+            "witnesses",
+            "vacuous",
+            "needs_history",
+            "warnings",
+        )
+        gate = (
+            "objection",
+            "not_checked",
+            "unjudged",
+            "hidden",
+            "audited_states",
+            "untested_rules",
+        )
+        return self.select(
+            *asked, "verdict", "stopped", *figures, *found, *gate, property=self.property or None
+        )

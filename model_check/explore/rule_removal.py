@@ -73,10 +73,19 @@ class RemovalResult:
             name: getattr(self.result, name)
             for name in ("verdict", "distinct_states", "trace", "caveats")
         }
-        asked = {"rule": self.rule, "scope": dict(self.experiment.scope.sizes), "constraints": self.experiment.constraints}
+        asked = {
+            "rule": self.rule,
+            "scope": dict(self.experiment.scope.sizes),
+            "constraints": self.experiment.constraints,
+        }
         asked |= {"actions": self.experiment.actions} if self.experiment.actions else {}
         shown = self.result.trace.origin.scope.sizes if self.result.trace is not None else None
-        return {**as_json({**asked, **figures, "trace_scope": shown}), "property": self.result.property or None, "length": self.length, "seconds": self.seconds}
+        return {
+            **as_json({**asked, **figures, "trace_scope": shown}),
+            "property": self.result.property or None,
+            "length": self.length,
+            "seconds": self.seconds,
+        }
 
 
 def _experiment(rule: str, search: Search) -> Experiment:
@@ -103,10 +112,14 @@ def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
     if is_shipped(protocol):
         return EXPERIMENTS[protocol.__name__]
     if not protocol.ir.rules:
-        raise IonianError(f'{protocol.ir.name} has no named rules to remove; name a guard: require(condition, rule="...")')
+        raise IonianError(
+            f'{protocol.ir.name} has no named rules to remove; name a guard: require(condition, rule="...")'
+        )
     scope = protocol.default_scope
     if scope is None:
-        raise IonianError(f"{protocol.ir.name} has no default scope; give it one: default_scope = Scope(...)")
+        raise IonianError(
+            f"{protocol.ir.name} has no default scope; give it one: default_scope = Scope(...)"
+        )
     ladder = Ladder.of(protocol)
     found = []
     for rule, name in protocol.ir.rules:
@@ -127,7 +140,11 @@ def with_covering(protocol: type[Protocol], experiment: Experiment, cover: bool)
 
 
 def run_experiment(
-    protocol: type[Protocol], experiment: Experiment, workers: int = 1, progress: Callable[[Progress], None] | None = None, engine: str = "native"
+    protocol: type[Protocol],
+    experiment: Experiment,
+    workers: int = 1,
+    progress: Callable[[Progress], None] | None = None,
+    engine: str = "native",
 ) -> RemovalResult:
     """Search the protocol without the rule, breadth-first. Symmetry is used if the quorums allow it.
 
@@ -142,10 +159,14 @@ def run_experiment(
     result.bounds = replace(result.bounds, actions=experiment.actions)
     if experiment.actions and result.trace is not None:
         result.origin = Origin.of(broken)
-        result.trace, result.explanation = confirm(broken, result.property, without_needless_steps(broken, result.trace))
+        result.trace, result.explanation = confirm(
+            broken, result.property, without_needless_steps(broken, result.trace)
+        )
     with_the_rule = _with_the_rule(protocol(experiment.scope), result)
     if result.trace is not None and result.explanation is not None and result.trace.loop is None:
-        result.trace, result.explanation = with_distinct_values(broken, result.trace, result.explanation)
+        result.trace, result.explanation = with_distinct_values(
+            broken, result.trace, result.explanation
+        )
     written = dict(protocol.ir.rules).get(rule_id(experiment.rule), experiment.rule)
     return RemovalResult(written, experiment, result, with_the_rule)
 

@@ -70,7 +70,9 @@ class Simulation(EngineResult, Walked):
     def never_taken(self) -> tuple[str, ...]:
         """The actions of which no walk took a step. One that never changes the state, such as a read, counts if it ran."""
         only_read = {name for name, count in self.coverage.items() if count.enabled} - self.changing
-        return tuple(name for name, steps in self.taken.items() if not steps and name not in only_read)
+        return tuple(
+            name for name, steps in self.taken.items() if not steps and name not in only_read
+        )
 
     @property
     def never_reached(self) -> tuple[str, ...]:
@@ -85,9 +87,27 @@ class Simulation(EngineResult, Walked):
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
         figures = ("walks", "steps", "distinct_states", "seconds", "compile_seconds")
-        found = ("explanation", "trace", "coverage", "witnesses", "taken", "never_taken", "never_reached", "warnings")
+        found = (
+            "explanation",
+            "trace",
+            "coverage",
+            "witnesses",
+            "taken",
+            "never_taken",
+            "never_reached",
+            "warnings",
+        )
         grounds = ("uniform", "properties", "not_checked", "objection", "audited_states")
-        return self.select("engine", "seed", "verdict", "stopped", *figures, *found, *grounds, property=self.property or None)
+        return self.select(
+            "engine",
+            "seed",
+            "verdict",
+            "stopped",
+            *figures,
+            *found,
+            *grounds,
+            property=self.property or None,
+        )
 
 
 def simulate(
@@ -119,23 +139,37 @@ def simulate(
         return with_some_engine(engine, lambda able: _simulate(protocol, able, task))
     except AuditError as error:
         steps = min(steps, _SECOND_OPINION)
-        result = _simulate(protocol, "interpreter", replace(task, steps=steps, walks=min(walks, _SECOND_OPINION // steps)))
+        result = _simulate(
+            protocol,
+            "interpreter",
+            replace(task, steps=steps, walks=min(walks, _SECOND_OPINION // steps)),
+        )
         if result.trace is None:
             raise
-        result.warnings.append(f"the audit finds that {error.finding}. The interpreter has answered instead; please report this as a bug.")
+        result.warnings.append(
+            f"the audit finds that {error.finding}. The interpreter has answered instead; please report this as a bug."
+        )
         return result
 
 
 def _simulate(protocol: Protocol, engine: str, task: Task) -> Simulation:
     met = interruptible(lambda: _walk(engine)(protocol, task), Walked())
-    result = Simulation(**vars(met), origin=Origin.of(protocol), engine=engine, seed=task.seed, uniform=not task.guided)
+    result = Simulation(
+        **vars(met),
+        origin=Origin.of(protocol),
+        engine=engine,
+        seed=task.seed,
+        uniform=not task.guided,
+    )
     if task.properties is None:
         result.properties = tuple(p.name for p in protocol.ir.safety_properties)
         result.not_checked = tuple(p.name for p in temporal(protocol))
     else:
         result.properties = task.properties
     if met.violation is not None:
-        result.trace, result.explanation = confirm(protocol, met.violation.property, replay_path(protocol, met.violation.path))
+        result.trace, result.explanation = confirm(
+            protocol, met.violation.property, replay_path(protocol, met.violation.path)
+        )
     return result
 
 

@@ -15,7 +15,11 @@ if TYPE_CHECKING:
     Graph: TypeAlias = nx.MultiDiGraph[int]
 
 
-def state_graph(protocol: Protocol | type[Protocol], limit: int = 200_000, progress: Callable[[int], None] | None = None) -> Graph:
+def state_graph(
+    protocol: Protocol | type[Protocol],
+    limit: int = 200_000,
+    progress: Callable[[int], None] | None = None,
+) -> Graph:
     """All reachable states, numbered in breadth-first order, and all steps between them.
 
     A node has `state`, `depth` and `initial`. An edge has `action` (its name), `step` and `label`. Raises IonianError if there are more than
@@ -30,7 +34,9 @@ def state_graph(protocol: Protocol | type[Protocol], limit: int = 200_000, progr
     def enter(state: State, depth: int) -> int:
         if state not in numbers:
             if len(numbers) >= limit:
-                raise IonianError(f"{protocol!r} has more than {limit:,} states, too many for this graph; choose a smaller scope")
+                raise IonianError(
+                    f"{protocol!r} has more than {limit:,} states, too many for this graph; choose a smaller scope"
+                )
             numbers[state] = len(numbers)
             graph.add_node(numbers[state], state=state, depth=depth, initial=depth == 0)
             waiting.append(state)
@@ -47,5 +53,11 @@ def state_graph(protocol: Protocol | type[Protocol], limit: int = 200_000, progr
             if progress is not None:
                 progress(len(numbers))
             for step, after in successors(protocol, state):
-                graph.add_edge(numbers[state], enter(after, depth), action=step.action, step=step, label=str(step))
+                graph.add_edge(
+                    numbers[state],
+                    enter(after, depth),
+                    action=step.action,
+                    step=step,
+                    label=str(step),
+                )
     return graph

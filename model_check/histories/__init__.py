@@ -27,4 +27,15 @@ from model_check.histories.formats import FORMATS, read_history
 from model_check.histories.history import History, Operation
 from model_check.histories.models import MODELS, KeyValue, Model, Register
 
-__all__ = ["FORMATS", "MODELS", "History", "KeyValue", "Model", "Operation", "Register", "Result", "check_history", "read_history"]
+__all__ = [
+    "FORMATS",
+    "MODELS",
+    "History",
+    "KeyValue",
+    "Model",
+    "Operation",
+    "Register",
+    "Result",
+    "check_history",
+    "read_history",
+]

@@ -90,12 +90,21 @@ class Result(Judged):
 
     def to_json(self) -> dict[str, Any]:
         """The result as the command line's JSON output."""
-        found = {"file": self.history.file, "verdict": self.verdict, "operations": len(self.history.operations), "seconds": round(self.seconds, 6)}
+        found = {
+            "file": self.history.file,
+            "verdict": self.verdict,
+            "operations": len(self.history.operations),
+            "seconds": round(self.seconds, 6),
+        }
         if self.history.cut_off_line:
             found["cut_off_line"] = self.history.cut_off_line
         found["first_values"] = [value.to_json() for value in self.first_values]
         found["caveats"] = [caveat.to_json() for caveat in self.caveats]
-        return found | self.history.skipped.to_json() | ({"objection": self.objection} if self.objection else {})
+        return (
+            found
+            | self.history.skipped.to_json()
+            | ({"objection": self.objection} if self.objection else {})
+        )
 
 
 def check_history(
@@ -217,7 +226,9 @@ def final_state(order: Sequence[Operation], model: Model) -> Value:
     for operation in order:
         after = model.apply(state, operation)
         if after is REFUSED:
-            raise CheckerError(f"the checker placed {operation} ({operation.place}) although {model.refusal(state, operation)}; please report this history")
+            raise CheckerError(
+                f"the checker placed {operation} ({operation.place}) although {model.refusal(state, operation)}; please report this history"
+            )
         state = after
     return state
 
@@ -230,7 +241,13 @@ def confirm(order: Sequence[Operation], operations: Sequence[Operation], model: 
     latest = -math.inf
     for operation in order:
         latest = max(latest, operation.invoked)
-        if operation.outcome == "ok" and operation.returned is not None and operation.returned < latest:
+        if (
+            operation.outcome == "ok"
+            and operation.returned is not None
+            and operation.returned < latest
+        ):
             left_out.append(operation)
     if left_out or len(placed) < len(order) or any(o.outcome == "fail" for o in order):
-        raise CheckerError("the checker found an order that leaves out, repeats or misplaces an operation; please report this history")
+        raise CheckerError(
+            "the checker found an order that leaves out, repeats or misplaces an operation; please report this history"
+        )

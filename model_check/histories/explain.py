@@ -31,12 +31,17 @@ class NonLinearizable:
     orders: Sequence[Sequence[Operation]]
 
 
-def explain(operations: Sequence[Operation], model: Model, stuck: Stuck, deadline: float = math.inf) -> NonLinearizable:
+def explain(
+    operations: Sequence[Operation], model: Model, stuck: Stuck, deadline: float = math.inf
+) -> NonLinearizable:
     """Find the first response that makes operations on one object non-linearizable.
 
     `stuck` is the result of the search for a linearization. Raises Timeout after the deadline.
     """
-    returns = sorted(sorted((o for o in operations if o.outcome == "ok"), key=lambda o: o.invoked), key=lambda o: o.end)
+    returns = sorted(
+        sorted((o for o in operations if o.outcome == "ok"), key=lambda o: o.invoked),
+        key=lambda o: o.end,
+    )
     # Every prefix of a linearizable history is linearizable. The search looks ahead, so it may give up early, but never late.
     good, bad, stride = stuck.returns, len(returns), 1
     while bad - good > 1:
@@ -48,7 +53,9 @@ def explain(operations: Sequence[Operation], model: Model, stuck: Stuck, deadlin
             bad = middle
         else:
             good = middle
-    steps = _STEPS if sum(o.outcome == "unknown" for o in operations) < _MANY_UNKNOWN else _STEPS // 10
+    steps = (
+        _STEPS if sum(o.outcome == "unknown" for o in operations) < _MANY_UNKNOWN else _STEPS // 10
+    )
     try:
         last = Search(_prefix(operations, returns[:bad]), model, ahead=False).run(deadline, steps)
         orders = last.orders if isinstance(last, Stuck) and last.returns == good else ()
@@ -75,4 +82,9 @@ def _prefix(operations: Sequence[Operation], returns: Sequence[Operation]) -> li
         return []
     finished = {id(operation) for operation in returns}
     seen = (o for o in operations if o.invoked <= returns[-1].end)
-    return [o if id(o) in finished or o.outcome != "ok" else replace(o, outcome="unknown", returned=None, result=None) for o in seen]
+    return [
+        o
+        if id(o) in finished or o.outcome != "ok"
+        else replace(o, outcome="unknown", returned=None, result=None)
+        for o in seen
+    ]

@@ -56,9 +56,16 @@ def possible_models(operations: Sequence[Operation], model: Model) -> list[Model
     sources = model.sources(operations)
     needed = [value for value in found if not sources(value)]
     unobserved = UNOBSERVED
-    while any(isinstance(value, str) and unobserved in value for o in operations for value in (*o.arguments, o.result)):
+    while any(
+        isinstance(value, str) and unobserved in value
+        for o in operations
+        for value in (*o.arguments, o.result)
+    ):
         unobserved = f"({unobserved})"
-    return [model.with_first_value(value) for value in (*needed, unobserved, *(value for value in found if value not in needed))]
+    return [
+        model.with_first_value(value)
+        for value in (*needed, unobserved, *(value for value in found if value not in needed))
+    ]
 
 
 def modest_first(operations: Sequence[Operation], model: Model) -> list[Model]:

@@ -52,7 +52,10 @@ def read_history(
                 raise BadLine(operation.line, fault)
             operations.append(operation)
             if len(operations) > MOST_OPERATIONS:
-                raise BadLine(operation.line, f"more than {MOST_OPERATIONS:,} operations; split the history by key")
+                raise BadLine(
+                    operation.line,
+                    f"more than {MOST_OPERATIONS:,} operations; split the history by key",
+                )
         file.check_complete()
         if not operations:
             others = f", only {file.skipped}" if file.skipped.lines else ""
@@ -107,9 +110,14 @@ def _is_record(found: Fields) -> bool:
     return "fault" in names or "invoked" in names or len(names & _REQUIRED) > 2
 
 
-_PIECES = field_pattern("client|operation|arguments|invoked|returned|outcome|result") + r'|^\{$|\{"\w*"?$|'
+_PIECES = (
+    field_pattern("client|operation|arguments|invoked|returned|outcome|result")
+    + r'|^\{$|\{"\w*"?$|'
+)
 _PIECES += names_pattern("operation", "invoked", "outcome")
-_RECORDS = Records(_is_record, re.compile(_PIECES, re.IGNORECASE), _OF_OPERATIONS - {NOTE}, exact_number)
+_RECORDS = Records(
+    _is_record, re.compile(_PIECES, re.IGNORECASE), _OF_OPERATIONS - {NOTE}, exact_number
+)
 
 
 def _ionian(lines: Lines, keys: KeyField | None = None) -> Iterator[Operation | Fault]:
@@ -182,7 +190,10 @@ def _ionian_fault(line: int, data: dict[str, Any]) -> Fault:
         raise BadLine(line, "missing field at")
     if not isinstance(data["fault"], str):
         raise BadLine(line, 'fault must be a string, such as "n2 down"')
-    at, until = read_time(line, "at", data["at"]), read_time(line, "until", data.get("until", data["at"]))
+    at, until = (
+        read_time(line, "at", data["at"]),
+        read_time(line, "until", data.get("until", data["at"])),
+    )
     if until < at:
         raise BadLine(line, "the fault ended before it began: until is less than at")
     return Fault(data["fault"], at, until)

@@ -51,7 +51,11 @@ class Operation:
     @property
     def place(self) -> str:
         """The client, and the lines in the file."""
-        lines = f"line {self.line}" if self.returned_line in (None, self.line) else f"lines {self.line} and {self.returned_line}"
+        lines = (
+            f"line {self.line}"
+            if self.returned_line in (None, self.line)
+            else f"lines {self.line} and {self.returned_line}"
+        )
         return f"client {self.client}, {lines}"
 
 

@@ -45,7 +45,9 @@ def paired(
             invoked = _with_key(event)
             pending[event.process] = invoked, _invocation(invoked, time)
         elif event.type not in _OUTCOMES:
-            raise BadLine(event.line, f"the type must be :invoke, :ok, :fail or :info; got :{event.type}")
+            raise BadLine(
+                event.line, f"the type must be :invoke, :ok, :fail or :info; got :{event.type}"
+            )
         elif event.process not in pending:
             raise BadLine(event.line, f"{who} completes an operation that it never invoked")
         else:
@@ -98,7 +100,9 @@ class _Keys:
 def _with_key(event: Event) -> Event:
     """With independent keys, a value is `[KEY VALUE]`, and that of a cas `[KEY [OLD NEW]]`."""
     match event.value:
-        case [key, value] if event.key is None and (event.function != "cas" or isinstance(value, list)):
+        case [key, value] if event.key is None and (
+            event.function != "cas" or isinstance(value, list)
+        ):
             return replace(event, key=key, value=value)
     return event
 
@@ -123,15 +127,23 @@ def _completed(invoked: Event, operation: Operation, event: Event, time: int) ->
     result: Value = None
     if outcome == "ok":
         if event.key != invoked.key:
-            raise BadLine(event.line, f"{event.function} completes with a key other than that of its invocation {there}")
+            raise BadLine(
+                event.line,
+                f"{event.function} completes with a key other than that of its invocation {there}",
+            )
         if event.function in _READS:
             result = read_value(event.line, event.value)
         elif event.value != invoked.value and event.function not in _OF_A_MUTEX:
-            raise BadLine(event.line, f"{event.function} completes with a value other than that of its invocation {there}")
+            raise BadLine(
+                event.line,
+                f"{event.function} completes with a value other than that of its invocation {there}",
+            )
         elif operation.function == "cas":
             result = True
     returned = None if outcome == "unknown" else time
-    return replace(operation, outcome=outcome, result=result, returned=returned, returned_line=event.line)
+    return replace(
+        operation, outcome=outcome, result=result, returned=returned, returned_line=event.line
+    )
 
 
 def _note_fault(faults: list[Fault], event: Event, time: int) -> None:

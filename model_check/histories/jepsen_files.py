@@ -95,13 +95,17 @@ def _lacks_only_its_end(text: str) -> bool:
 def _logged_event(line: int, text: str) -> Event | None:
     found = _LOGGED.search(text)
     if _LOGGED_REMAINS.search(text if found is None else f"{text[: found.start(1)]}. {found[4]}"):
-        raise BadLine(line, "not an event; expected PROCESS :TYPE :FUNCTION VALUE, one in each line")
+        raise BadLine(
+            line, "not an event; expected PROCESS :TYPE :FUNCTION VALUE, one in each line"
+        )
     if found is None:
         return None
     check_text(line, found[4])
     process, type_, function, value = found.groups()
     if process == f":{NEMESIS}":
-        return Event(line, NEMESIS, type_, function, None, None if value == "nil" else value.strip('"'))
+        return Event(
+            line, NEMESIS, type_, function, None, None if value == "nil" else value.strip('"')
+        )
     others = fields_of_text(text[: found.start(1)]) if found.start(1) else {}
     try:
         return Event(line, process, type_, function, None, Reader(value).form(), others)
@@ -129,7 +133,10 @@ def _events(
         index = form.get("index")
         if type(index) is int and index >= 0:
             if index < last_index:
-                raise BadLine(line, f":index {index} comes after :index {last_index}; sort the events by :index")
+                raise BadLine(
+                    line,
+                    f":index {index} comes after :index {last_index}; sort the events by :index",
+                )
             last_index = index
         # A copy keeps what is around the event.
         own = copy(form)
@@ -189,7 +196,9 @@ def _stored_event(line: int, event: dict[str, Edn], others: Fields) -> Event:
         raise BadLine(line, ":process must be an integer or a keyword")
     if process != NEMESIS and not (_is_name(type_) and _is_name(function)):
         raise BadLine(line, ":type and :f must be keywords, such as :invoke and :get")
-    needs_value = ("read", "get") if type_ == "ok" else ("write", "put") if type_ == "invoke" else ()
+    needs_value = (
+        ("read", "get") if type_ == "ok" else ("write", "put") if type_ == "invoke" else ()
+    )
     if "value" not in event and function in needs_value and process != NEMESIS:
         raise BadLine(line, f":value is missing in this :{function}; write nil for no value")
     key, value = event.get("key"), event.get("value")

@@ -106,7 +106,14 @@ class Model(ABC):
             return f"unknown operation {shown(operation.function)}; the {self.name} model has {', '.join(self.functions)}{hint}"
         if len(operation.arguments) != arity:
             return f"{operation.function} takes {arity} argument{'' if arity == 1 else 's'}; got {len(operation.arguments)}"
-        values = (*operation.arguments, *([operation.result] if operation.outcome == "ok" and operation.function == self.read else ()))
+        values = (
+            *operation.arguments,
+            *(
+                [operation.result]
+                if operation.outcome == "ok" and operation.function == self.read
+                else ()
+            ),
+        )
         if wrong := [v for v in values if not self.is_value(v)]:
             return f"the {self.name} model cannot hold {shown(wrong[0])}; it holds {self.holds}"
         return None
@@ -177,10 +184,14 @@ class Register(Model):
         found: dict[Value, set[Source]] = {}
         for operation in operations:
             if operation.function == "write":
-                found.setdefault(operation.arguments[0], set()).add(Source(("write", operation.arguments), of_any=True))
+                found.setdefault(operation.arguments[0], set()).add(
+                    Source(("write", operation.arguments), of_any=True)
+                )
             elif not self.only_observes(operation):
                 expected, new = operation.arguments
-                found.setdefault(new, set()).add(Source(("cas", operation.arguments), of_any=False, predecessor=expected))
+                found.setdefault(new, set()).add(
+                    Source(("cas", operation.arguments), of_any=False, predecessor=expected)
+                )
         return lambda value: list(found.get(value, ()))
 
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
@@ -196,7 +207,11 @@ class Register(Model):
 
     def fault(self, operation: Operation) -> str | None:
         """As for any model. Also, a finished cas must say whether it swapped."""
-        if operation.function == "cas" and operation.outcome == "ok" and not isinstance(operation.result, bool):
+        if (
+            operation.function == "cas"
+            and operation.outcome == "ok"
+            and not isinstance(operation.result, bool)
+        ):
             return f"the result of cas must be true or false; got {shown(operation.result)}"
         return super().fault(operation)
 
@@ -219,7 +234,9 @@ class KeyValue(Model):
         "read": "get",
         **dict.fromkeys(("write", "set"), "put"),
         **dict.fromkeys(("delete", "remove"), "put('')"),
-        **dict.fromkeys(("cas", "acquire", "release", "lock", "unlock"), "cas with --model register"),
+        **dict.fromkeys(
+            ("cas", "acquire", "release", "lock", "unlock"), "cas with --model register"
+        ),
     }
 
     def apply(self, state: Value, operation: Operation) -> Next:
@@ -231,7 +248,9 @@ class KeyValue(Model):
 
     def observed(self, operations: Iterable[Operation]) -> Callable[[Value], bool]:
         """A text can be observed, directly or after appends, if a result of some get begins with it."""
-        seen = sorted({str(operation.result) for operation in operations if operation.function == "get"})
+        seen = sorted(
+            {str(operation.result) for operation in operations if operation.function == "get"}
+        )
 
         def is_beginning(state: Value) -> bool:
             text = str(state)
@@ -242,18 +261,30 @@ class KeyValue(Model):
 
     def required(self, operation: Operation) -> tuple[Value, ...]:
         """The result of a get."""
-        return (operation.result,) if operation.outcome == "ok" and operation.function == "get" else ()
+        return (
+            (operation.result,) if operation.outcome == "ok" and operation.function == "get" else ()
+        )
 
     def sources(self, operations: Iterable[Operation]) -> Callable[[Value], list[Source]]:
         """Puts of the text, and appends of its endings."""
-        updates = {(o.function, o.arguments[0]): (o.function, o.arguments) for o in operations if o.function != "get"}
-        lengths = sorted({len(str(text)) for function, text in updates if function == "append"} - {0})
+        updates = {
+            (o.function, o.arguments[0]): (o.function, o.arguments)
+            for o in operations
+            if o.function != "get"
+        }
+        lengths = sorted(
+            {len(str(text)) for function, text in updates if function == "append"} - {0}
+        )
 
         def sources_of(value: Value) -> list[Source]:
             text = str(value)
             puts = [Source(updates["put", text], of_any=True)] if ("put", text) in updates else []
             endings = (text[-length:] for length in lengths if length <= len(text))
-            return puts + [Source(updates["append", end], of_any=False, predecessor=text[: -len(end)]) for end in endings if ("append", end) in updates]
+            return puts + [
+                Source(updates["append", end], of_any=False, predecessor=text[: -len(end)])
+                for end in endings
+                if ("append", end) in updates
+            ]
 
         return sources_of
 
@@ -266,7 +297,11 @@ class KeyValue(Model):
         appends = [o for o in happened if o.function == "append"]
         first_return = min((o.end for o in happened if o.function != "append"), default=math.inf)
         found: dict[Value, None] = {}
-        for get in (o for o in happened if o.function == "get" and o.outcome == "ok" and o.invoked <= first_return):
+        for get in (
+            o
+            for o in happened
+            if o.function == "get" and o.outcome == "ok" and o.invoked <= first_return
+        ):
             text = str(get.result)
             # Bit n: appends that can come before this get have n characters together.
             lengths = 1
@@ -274,7 +309,11 @@ class KeyValue(Model):
                 length = len(str(append.arguments[0]))
                 lengths = lengths << length | (0 if append.end < get.invoked else lengths)
                 lengths &= (2 << len(text)) - 1
-            found.update(dict.fromkeys(text[: len(text) - n] for n in range(len(text) + 1) if lengths >> n & 1))
+            found.update(
+                dict.fromkeys(
+                    text[: len(text) - n] for n in range(len(text) + 1) if lengths >> n & 1
+                )
+            )
         return found
 
     def is_value(self, value: Value) -> bool:

@@ -36,7 +36,9 @@ class Needs:
         idle: The updates that create no needed value.
     """
 
-    def __init__(self, operations: Sequence[Operation], numbers: Sequence[int], model: Model) -> None:
+    def __init__(
+        self, operations: Sequence[Operation], numbers: Sequence[int], model: Model
+    ) -> None:
         """`numbers` are the numbers of the operations, in the order in which they become possible."""
         self.home: dict[Update, Value] = {}
         self.last: dict[Update, int] = {}
@@ -52,14 +54,28 @@ class Needs:
         for value, found in sources.items():
             for source in found:
                 made.setdefault(source.update, set()).add(value)
-        if needed.keys() <= sources.keys() and not any(o.outcome == "ok" and model.rules_out(o) for o in operations):
+        if needed.keys() <= sources.keys() and not any(
+            o.outcome == "ok" and model.rules_out(o) for o in operations
+        ):
             self.idle = frozenset(counts.keys() - made.keys())
-        in_chain = {update for update, values in made.items() if len(values) == 1 and counts[update] == 1}
+        in_chain = {
+            update for update, values in made.items() if len(values) == 1 and counts[update] == 1
+        }
         self._follow(sources, needed, in_chain, model)
 
-    def _follow(self, sources: dict[Value, list[Source]], needed: dict[Value, int], in_chain: set[Update], model: Model) -> None:
+    def _follow(
+        self,
+        sources: dict[Value, list[Source]],
+        needed: dict[Value, int],
+        in_chain: set[Update],
+        model: Model,
+    ) -> None:
         """Follow single sources from each value without one, towards the values created from it. Then record backwards what is needed."""
-        single = {value: found[0] for value, found in sources.items() if len(found) == 1 and value != model.initial}
+        single = {
+            value: found[0]
+            for value, found in sources.items()
+            if len(found) == 1 and value != model.initial
+        }
         children: dict[Value, list[Value]] = {}
         order = []
         for value, source in single.items():
@@ -75,9 +91,14 @@ class Needs:
             order.extend(children.get(value, ()))
         latest: dict[Value, int] = {}
         for value in reversed(order):
-            latest[value] = max([needed.get(value, _NONE), *(latest[child] for child in children.get(value, ()))])
+            latest[value] = max(
+                [needed.get(value, _NONE), *(latest[child] for child in children.get(value, ()))]
+            )
             if single[value].update in in_chain:
-                self.home[single[value].update], self.last[single[value].update] = value, latest[value]
+                self.home[single[value].update], self.last[single[value].update] = (
+                    value,
+                    latest[value],
+                )
 
 
 def update_of(operation: Operation) -> Update:
@@ -108,7 +129,9 @@ def _possible(sources: dict[Value, list[Source]], initial: Value) -> dict[Value,
     }
 
 
-def _all_sources(needed: dict[Value, int], operations: Sequence[Operation], model: Model) -> dict[Value, list[Source]]:
+def _all_sources(
+    needed: dict[Value, int], operations: Sequence[Operation], model: Model
+) -> dict[Value, list[Source]]:
     """The sources of the needed values, of their predecessors, and so on."""
     sources_of = model.sources(operations)
     found: dict[Value, list[Source]] = {}

@@ -86,14 +86,22 @@ class Search:
     history.
     """
 
-    def __init__(self, operations: Sequence[Operation], model: Model, *, ahead: bool = True) -> None:
+    def __init__(
+        self, operations: Sequence[Operation], model: Model, *, ahead: bool = True
+    ) -> None:
         """`ahead=False` disables the reductions that look ahead in the history, so that the search ends no earlier than necessary."""
-        happened = [o for o in operations if o.outcome == "ok" or (o.outcome == "unknown" and o.function != model.read)]
+        happened = [
+            o
+            for o in operations
+            if o.outcome == "ok" or (o.outcome == "unknown" and o.function != model.read)
+        ]
         self.operations = sorted(happened, key=lambda o: o.invoked)
         self.model = model
         self._invoked = [o.invoked for o in self.operations]
         self._returned = [o.end for o in self.operations]
-        self._only_observes = [o.outcome == "ok" and model.only_observes(o) for o in self.operations]
+        self._only_observes = [
+            o.outcome == "ok" and model.only_observes(o) for o in self.operations
+        ]
         self._is_unknown = [o.outcome == "unknown" for o in self.operations]
         count = self._end = len(self.operations)
         finished = [i for i in range(count) if not self._is_unknown[i]]
@@ -106,7 +114,10 @@ class Search:
         self._calls = _Links(range(count), count)
         self._returns = _Links(self._by_return, count)
         self._needs = Needs(self.operations, self._bit, model) if ahead else Needs((), (), model)
-        self._is_idle = [o.outcome == "ok" and update_of(o) in self._needs.idle and not model.required(o) for o in self.operations]
+        self._is_idle = [
+            o.outcome == "ok" and update_of(o) in self._needs.idle and not model.required(o)
+            for o in self.operations
+        ]
         self._overwrites = [o.function == model.write for o in self.operations]
         self._prepare_states()
         self._explored: dict[tuple[int, int, int], list[int]] = {}
@@ -116,7 +127,10 @@ class Search:
     def _prepare_states(self) -> None:
         """Number the states, and give equal operations one kind, so that each step is computed once for each state and kind."""
         kinds: dict[tuple[object, ...], int] = {}
-        self._kind = [kinds.setdefault((o.function, o.arguments, o.outcome, o.result), len(kinds)) for o in self.operations]
+        self._kind = [
+            kinds.setdefault((o.function, o.arguments, o.outcome, o.result), len(kinds))
+            for o in self.operations
+        ]
         self._observed = self.model.observed(o for o in self.operations)
         self._states: list[Value] = []
         self._number_of: dict[Value, int] = {}
@@ -145,7 +159,9 @@ class Search:
         found = self._successors[state].get(kind)
         if found is None:
             after = self.model.apply(self._states[state], self.operations[operation])
-            found = self._successors[state][kind] = NO_STATE if after is REFUSED else self._number(after)
+            found = self._successors[state][kind] = (
+                NO_STATE if after is REFUSED else self._number(after)
+            )
         return found
 
     def run(self, deadline: float = math.inf, steps: float = math.inf) -> list[Operation] | Stuck:
@@ -166,14 +182,24 @@ class Search:
             if self._is_explored(low, window, state, unknowns):
                 options: list[_Option] = []
             else:
-                options = [o for o in self._options(state, self._state_without(stack)) if not self._is_fatal(o, state, low, window)]
+                options = [
+                    o
+                    for o in self._options(state, self._state_without(stack))
+                    if not self._is_fatal(o, state, low, window)
+                ]
                 if not options:
                     self._note_dead_end(state, stack)
             while not options:
                 if not stack:
                     return self.stuck()
                 frame = stack.pop()
-                low, window, unknowns, state, options = frame.low, frame.window, frame.unknowns, frame.state, frame.rest
+                low, window, unknowns, state, options = (
+                    frame.low,
+                    frame.window,
+                    frame.unknowns,
+                    frame.state,
+                    frame.rest,
+                )
                 calls.restore(frame.placed)
                 if not self._is_unknown[frame.placed]:
                     returns.restore(frame.placed)
@@ -225,14 +251,21 @@ class Search:
         if idle is not None:
             if state == self._unobserved:
                 return [idle]
-            options = [idle, *(option for option in options if not self._overwrites[option.operation])]
+            options = [
+                idle,
+                *(option for option in options if not self._overwrites[option.operation]),
+            ]
         options.sort(reverse=True)
         return options
 
     def _is_fatal(self, option: _Option, state: int, low: int, window: int) -> bool:
         """Whether an operation, placed now, makes a value impossible that a finished operation still needs."""
         needs, operation = self._needs, option.operation
-        update, before, after = self._updates[operation], self._states[state], self._states[option.state]
+        update, before, after = (
+            self._updates[operation],
+            self._states[state],
+            self._states[option.state],
+        )
         if update in needs.home and needs.home[update] != after:
             last = needs.last[update]
             if last >= low and not window >> (last - low) & 1:
@@ -259,7 +292,11 @@ class Search:
         if reached > self._furthest:
             self._furthest = reached
             self._dead_ends.clear()
-        if reached == self._furthest and state not in self._dead_ends and len(self._dead_ends) < _DEAD_ENDS:
+        if (
+            reached == self._furthest
+            and state not in self._dead_ends
+            and len(self._dead_ends) < _DEAD_ENDS
+        ):
             self._dead_ends[state] = [frame.placed for frame in stack]
 
     def stuck(self) -> Stuck:

@@ -127,7 +127,9 @@ class Sweep(Search):
         full = (~window & (window + 1)).bit_length() - 1
         return _Placed(placed.low + full, window >> full)
 
-    def _moves(self, placed: _Placed, reached: _Reached) -> Iterator[tuple[int, int, tuple[int, ...]]]:
+    def _moves(
+        self, placed: _Placed, reached: _Reached
+    ) -> Iterator[tuple[int, int, tuple[int, ...]]]:
         """Each finished operation that can come next, with the state after it and the used sets."""
         candidates, first_return = [], math.inf
         for number in range(placed.low, len(self._finished)):

@@ -5,8 +5,32 @@ from __future__ import annotations
 import z3
 
 from model_check.prove.environment import Ground, Naming
-from model_check.prove.sorts import FALSE, TRUE, Universe, exists, fold_and, fold_not, fold_or, forall, is_interned, same, signed
-from model_check.prove.values import Entries, Members, Optional, Record, Related, Scalar, Shape, Value, rebuild, related, shapes
+from model_check.prove.sorts import (
+    FALSE,
+    TRUE,
+    Universe,
+    exists,
+    fold_and,
+    fold_not,
+    fold_or,
+    forall,
+    is_interned,
+    same,
+    signed,
+)
+from model_check.prove.values import (
+    Entries,
+    Members,
+    Optional,
+    Record,
+    Related,
+    Scalar,
+    Shape,
+    Value,
+    rebuild,
+    related,
+    shapes,
+)
 from spec.language.types import BoolType, EnumType, Type
 
 
@@ -28,7 +52,9 @@ class Comparisons:
                 parts.append(fold_and([fits, members.has(shape, tuple(columns))]))
         return fold_or(parts)
 
-    def _flatten(self, value: Value, shape: list[bool | int], naming: Naming) -> tuple[z3.BoolRef, list[z3.ExprRef]]:
+    def _flatten(
+        self, value: Value, shape: list[bool | int], naming: Naming
+    ) -> tuple[z3.BoolRef, list[z3.ExprRef]]:
         """The condition under which a value has a shape, and its columns there. Consumes `shape` from the front."""
         match value:
             case Scalar(type=BoolType(), term=term):
@@ -67,8 +93,17 @@ class Comparisons:
                     return related(other).holds(naming.term(known))
                 return related(other).holds(known.term)
             case Optional(), Optional():
-                inner = self._same(a.value, b.value, naming) if not z3.is_true(a.none) and not z3.is_true(b.none) else FALSE
-                return fold_or([fold_and([a.none, b.none]), fold_and([fold_not(a.none), fold_not(b.none), inner])])
+                inner = (
+                    self._same(a.value, b.value, naming)
+                    if not z3.is_true(a.none) and not z3.is_true(b.none)
+                    else FALSE
+                )
+                return fold_or(
+                    [
+                        fold_and([a.none, b.none]),
+                        fold_and([fold_not(a.none), fold_not(b.none), inner]),
+                    ]
+                )
             case Record(), Record():
                 return fold_and([self._same(a.fields[n], b.fields[n], naming) for n in a.fields])
             case Members(), Members():
@@ -81,7 +116,9 @@ class Comparisons:
         parts = []
         for shape, sorts in self.shapes(a.type.of):
             columns = tuple(self.universe.fresh(self.universe.sort(s), "x") for s in sorts)
-            parts.append(forall(columns, fold_or([fold_not(a.has(shape, columns)), b.has(shape, columns)])))
+            parts.append(
+                forall(columns, fold_or([fold_not(a.has(shape, columns)), b.has(shape, columns)]))
+            )
         return fold_and(parts)
 
     def differ(self, a: Value, b: Value, ground: Ground | None) -> z3.BoolRef:
@@ -95,10 +132,22 @@ class Comparisons:
             case Related(), Related():
                 if naming.ground is not None:
                     x, y = naming.term(a), naming.term(b)
-                    return fold_and([b.holds(x), a.holds(y)]) if truth else fold_and([fold_not(b.holds(x)), fold_not(a.holds(y))])
+                    return (
+                        fold_and([b.holds(x), a.holds(y)])
+                        if truth
+                        else fold_and([fold_not(b.holds(x)), fold_not(a.holds(y))])
+                    )
                 x = self.universe.fresh(a.sort, "x")
                 if truth:
-                    return forall([x], fold_and([fold_or([fold_not(a.holds(x)), b.holds(x)]), fold_or([fold_not(b.holds(x)), a.holds(x)])]))
+                    return forall(
+                        [x],
+                        fold_and(
+                            [
+                                fold_or([fold_not(a.holds(x)), b.holds(x)]),
+                                fold_or([fold_not(b.holds(x)), a.holds(x)]),
+                            ]
+                        ),
+                    )
                 return forall([x], fold_or([fold_not(a.holds(x)), fold_not(b.holds(x))]))
             case Scalar(), Related():
                 return self._equal(b, a, truth, naming)
@@ -111,7 +160,13 @@ class Comparisons:
                 inner = FALSE if z3.is_false(both) else self._equal(a.value, b.value, truth, naming)
                 if truth:
                     return fold_or([fold_and([a.none, b.none]), fold_and([both, inner])])
-                return fold_or([fold_and([a.none, fold_not(b.none)]), fold_and([b.none, fold_not(a.none)]), fold_and([both, inner])])
+                return fold_or(
+                    [
+                        fold_and([a.none, fold_not(b.none)]),
+                        fold_and([b.none, fold_not(a.none)]),
+                        fold_and([both, inner]),
+                    ]
+                )
             case Record(), Record():
                 parts = [self._equal(a.fields[n], b.fields[n], truth, naming) for n in a.fields]
                 return fold_and(parts) if truth else fold_or(parts)
@@ -127,7 +182,26 @@ class Comparisons:
         within = a.has(i)
         own = Naming(self.universe, None)
         if truth:
-            return fold_and([ends, forall([i], own.close(fold_or([fold_not(within), self._equal(a.at(i), b.at(i), True, own)])))])
+            return fold_and(
+                [
+                    ends,
+                    forall(
+                        [i],
+                        own.close(
+                            fold_or([fold_not(within), self._equal(a.at(i), b.at(i), True, own)])
+                        ),
+                    ),
+                ]
+            )
         if naming.ground is not None:
-            return fold_or([fold_not(ends), fold_and([within, self._equal(a.at(i), b.at(i), False, naming)])])
-        return fold_or([fold_not(ends), exists([i], fold_and([within, own.close(self._equal(a.at(i), b.at(i), False, own))]))])
+            return fold_or(
+                [fold_not(ends), fold_and([within, self._equal(a.at(i), b.at(i), False, naming)])]
+            )
+        return fold_or(
+            [
+                fold_not(ends),
+                exists(
+                    [i], fold_and([within, own.close(self._equal(a.at(i), b.at(i), False, own))])
+                ),
+            ]
+        )

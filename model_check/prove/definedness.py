@@ -43,27 +43,63 @@ class Definedness:
             case ir.Conditional(condition=condition, then=then, otherwise=otherwise):
                 parts = [self.undefined(condition, frame, ground)]
                 for truth, branch in ((True, then), (False, otherwise)):
-                    parts.append(fold_and([self.formulas.holds(condition, frame, truth, ground), self.undefined(branch, frame, ground)]))
+                    parts.append(
+                        fold_and(
+                            [
+                                self.formulas.holds(condition, frame, truth, ground),
+                                self.undefined(branch, frame, ground),
+                            ]
+                        )
+                    )
                 return fold_or(parts)
-            case ir.Quantifier(body=body) | ir.SetComprehension(element=body) | ir.MapComprehension(value=body):
-                return self._over(expr.binders, frame, ground, lambda inner: self.undefined(body, inner, ground))
+            case (
+                ir.Quantifier(body=body)
+                | ir.SetComprehension(element=body)
+                | ir.MapComprehension(value=body)
+            ):
+                return self._over(
+                    expr.binders, frame, ground, lambda inner: self.undefined(body, inner, ground)
+                )
             case ir.ExtremumOver(binders=binders, body=body):
-                in_a_value = self._over(binders, frame, ground, lambda inner: self.undefined(body, inner, ground))
-                return fold_or([in_a_value, self.formulas.holds(has_values(expr), frame, False, ground)])
+                in_a_value = self._over(
+                    binders, frame, ground, lambda inner: self.undefined(body, inner, ground)
+                )
+                return fold_or(
+                    [in_a_value, self.formulas.holds(has_values(expr), frame, False, ground)]
+                )
             case ir.First(binder=binder):
                 return self._over((binder,), frame, ground, lambda _: FALSE)
             case ir.Call(helper=helper, arguments=arguments, primed=primed):
                 inner = frame.enter(helper, arguments, primed)
-                return fold_or([*(self.undefined(a, frame, ground) for a in arguments), self.undefined(helper.body, inner, ground)])
+                return fold_or(
+                    [
+                        *(self.undefined(a, frame, ground) for a in arguments),
+                        self.undefined(helper.body, inner, ground),
+                    ]
+                )
             case ir.LetIn(name=name, value=value, body=body):
-                return fold_or([self.undefined(value, frame, ground), self.undefined(body, frame.bind(name, Later(value, frame)), ground)])
+                return fold_or(
+                    [
+                        self.undefined(value, frame, ground),
+                        self.undefined(body, frame.bind(name, Later(value, frame)), ground),
+                    ]
+                )
             case _:
-                parts = [self.undefined(part, frame, ground) for part in ir.children(expr) if isinstance(part, ir.Expr)]
+                parts = [
+                    self.undefined(part, frame, ground)
+                    for part in ir.children(expr)
+                    if isinstance(part, ir.Expr)
+                ]
                 # If a part passes the end of a sort, the step ends before it comes to the expression itself.
-                reached = [self.formulas.holds(stays(part), frame, True, ground) for part in ir.children(expr)]
+                reached = [
+                    self.formulas.holds(stays(part), frame, True, ground)
+                    for part in ir.children(expr)
+                ]
                 return fold_or([*parts, fold_and([*reached, self._itself(expr, frame, ground)])])
 
-    def _in_turn(self, operands: Sequence[ir.Expr], frame: Frame, ground: Ground, going_on: bool) -> z3.BoolRef:
+    def _in_turn(
+        self, operands: Sequence[ir.Expr], frame: Frame, ground: Ground, going_on: bool
+    ) -> z3.BoolRef:
         """Operands in order: each is evaluated only if all before it were true (`going_on`), or all were false."""
         parts, before = [], list[z3.BoolRef]()
         for operand in operands:
@@ -72,12 +108,22 @@ class Definedness:
             before.append(self.formulas.holds(stays(operand), frame, True, ground))
         return fold_or(parts)
 
-    def _over(self, binders: Sequence[ir.Binder], frame: Frame, ground: Ground, leaf: Callable[[Frame], z3.BoolRef]) -> z3.BoolRef:
+    def _over(
+        self,
+        binders: Sequence[ir.Binder],
+        frame: Frame,
+        ground: Ground,
+        leaf: Callable[[Frame], z3.BoolRef],
+    ) -> z3.BoolRef:
         """The claim for some element in the binders' domains."""
         if not binders:
             return leaf(frame)
         binder, *rest = binders
-        parts = [self.undefined(part, frame, ground) for part in ir.children(binder.domain) if isinstance(part, ir.Expr)]
+        parts = [
+            self.undefined(part, frame, ground)
+            for part in ir.children(binder.domain)
+            if isinstance(part, ir.Expr)
+        ]
         for _, within, value in self.formulas.range(binder.domain, binder.type, frame):
             inner, limits = frame.bind(binder.name, value), [within(True, ground)]
             for condition in binder.filters:
@@ -146,9 +192,17 @@ class WatchedSteps(Steps):
         undefined = self._definedness.undefined
         if isinstance(statement, ir.ForEach):
             binder = statement.binder
-            turn: Value = Scalar(binder.type, self.universe.fresh(self.universe.sort(binder.type), binder.name))
+            turn: Value = Scalar(
+                binder.type, self.universe.fresh(self.universe.sort(binder.type), binder.name)
+            )
             return self._within(statement.body, frame.bind(binder.name, turn), ground)
-        return fold_or([undefined(part, frame, ground) for part in ir.children(statement) if isinstance(part, ir.Expr)])
+        return fold_or(
+            [
+                undefined(part, frame, ground)
+                for part in ir.children(statement)
+                if isinstance(part, ir.Expr)
+            ]
+        )
 
     def _within(self, body: Sequence[ir.Statement], frame: Frame, ground: Ground) -> z3.BoolRef:
         """The same claim for the statements in one iteration of a loop, in order."""
@@ -158,8 +212,17 @@ class WatchedSteps(Steps):
             match statement:
                 case ir.If(condition=condition, then=then, otherwise=otherwise):
                     for truth, block in ((True, then), (False, otherwise)):
-                        parts.append(fold_and([self.formulas.holds(condition, frame, truth, ground), self._within(block, frame, ground)]))
+                        parts.append(
+                            fold_and(
+                                [
+                                    self.formulas.holds(condition, frame, truth, ground),
+                                    self._within(block, frame, ground),
+                                ]
+                            )
+                        )
                 case ir.Perform(procedure=procedure, arguments=arguments):
-                    parts.append(self._within(procedure.body, frame.enter(procedure, arguments), ground))
+                    parts.append(
+                        self._within(procedure.body, frame.enter(procedure, arguments), ground)
+                    )
             frame = replace(frame, state=self._merged((statement,), frame, ground))
         return fold_or(parts)

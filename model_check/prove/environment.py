@@ -49,7 +49,9 @@ class Frame:
         """A copy of the frame with the new values of some variables."""
         return replace(self, state={**self.state, **update})
 
-    def enter(self, called: ir.Helper | ir.Procedure, arguments: tuple[ir.Expr, ...], primed: bool = False) -> Frame:
+    def enter(
+        self, called: ir.Helper | ir.Procedure, arguments: tuple[ir.Expr, ...], primed: bool = False
+    ) -> Frame:
         """The frame for the body of a helper or a procedure."""
         names = {p: Later(a, self) for (p, _), a in zip(called.parameters, arguments, strict=True)}
         if primed:
@@ -66,7 +68,9 @@ class Frame:
             case ir.Compare() if test := ir.emptiness(expr):
                 filled = _has_member(test.size.of)
                 return ir.Not(type=BOOL, operand=filled) if test.if_empty else filled, self
-            case ir.Call(helper=helper, arguments=arguments, primed=primed) if not is_opaque(helper):
+            case ir.Call(helper=helper, arguments=arguments, primed=primed) if not is_opaque(
+                helper
+            ):
                 return self.enter(helper, arguments, primed).unfold(helper.body)
             case ir.LetIn(name=name, value=value, body=body):
                 return self.bind(name, Later(value, self)).unfold(body)
@@ -115,7 +119,13 @@ class Naming:
         self._variables: list[z3.ExprRef] = []
         self._known = ground if ground is not None else Ground()
 
-    def _name(self, kind: str, key: z3.ExprRef, sort: z3.SortRef, facts: Callable[[z3.ExprRef], z3.BoolRef]) -> z3.ExprRef:
+    def _name(
+        self,
+        kind: str,
+        key: z3.ExprRef,
+        sort: z3.SortRef,
+        facts: Callable[[z3.ExprRef], z3.BoolRef],
+    ) -> z3.ExprRef:
         held = self._known.named.get((kind, key.get_id()))
         if held is not None:
             return held[1]
@@ -133,19 +143,41 @@ class Naming:
             return value.term
         assert isinstance(value, Related), value
         probe = value.holds(z3.Const(f"probe_{value.sort.name()}", value.sort))
-        return self._name("the", probe, value.sort, lambda t: self._unless(fold_not(value.exists), t, value.holds(t)))
+        return self._name(
+            "the",
+            probe,
+            value.sort,
+            lambda t: self._unless(fold_not(value.exists), t, value.holds(t)),
+        )
 
     def after(self, x: z3.ExprRef) -> z3.ExprRef:
         """The next element of an ordered sort. For a greatest element it is x itself; see `sort_ends.py`."""
         y = z3.Const("y!", x.sort())
-        return self._name("next", x, x.sort(), lambda t: z3.And(le(x, t), z3.ForAll([y], z3.Or(le(y, x), z3.And(lt(x, t), le(t, y))))))
+        return self._name(
+            "next",
+            x,
+            x.sort(),
+            lambda t: z3.And(le(x, t), z3.ForAll([y], z3.Or(le(y, x), z3.And(lt(x, t), le(t, y))))),
+        )
 
     def before(self, x: z3.ExprRef, zero: z3.ExprRef) -> z3.ExprRef:
         """The previous element, if x is not the least."""
         y = z3.Const("y!", x.sort())
-        return self._name("before", x, x.sort(), lambda t: self._unless(x == zero, t, z3.And(lt(t, x), z3.ForAll([y], z3.Or(le(y, t), le(x, y))))))
+        return self._name(
+            "before",
+            x,
+            x.sort(),
+            lambda t: self._unless(
+                x == zero, t, z3.And(lt(t, x), z3.ForAll([y], z3.Or(le(y, t), le(x, y))))
+            ),
+        )
 
-    def the(self, sort: z3.SortRef, fits: Callable[[z3.ExprRef], z3.BoolRef], undefined: z3.BoolRef = FALSE) -> z3.ExprRef:
+    def the(
+        self,
+        sort: z3.SortRef,
+        fits: Callable[[z3.ExprRef], z3.BoolRef],
+        undefined: z3.BoolRef = FALSE,
+    ) -> z3.ExprRef:
         """The one element that fits. In every finite state there must be exactly one, unless it is `undefined`."""
         probe = fits(z3.Const(f"probe_{sort.name()}", sort))
         return self._name("only", probe, sort, lambda t: self._unless(undefined, t, fits(t)))
@@ -168,4 +200,6 @@ class Naming:
         """Bind the names around an asserted atom. The atom must then hold for all elements that fit the names."""
         if not self._variables:
             return formula
-        return forall(self._variables, fold_or([*(fold_not(f) for f in self._known.facts), formula]))
+        return forall(
+            self._variables, fold_or([*(fold_not(f) for f in self._known.facts), formula])
+        )

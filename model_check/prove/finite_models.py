@@ -37,7 +37,13 @@ def sizes_of_clusters(protocol: type[Protocol]) -> list[dict[str, int]]:
     """The number of elements of each sort, for each small cluster."""
     voting, sorts = ir.sorts_with_quorums(protocol.ir), protocol.sort_names().items()
     on = {name: 1 for name, _ in protocol.ir.switches}
-    sizes = [{name: ordered if sort.ordered else voters if sort.name in voting else unordered for name, sort in sorts} for voters, unordered, ordered in _SIZES]
+    sizes = [
+        {
+            name: ordered if sort.ordered else voters if sort.name in voting else unordered
+            for name, sort in sorts
+        }
+        for voters, unordered, ordered in _SIZES
+    ]
     return [_with_what_is_named(protocol, each) | on for each in sizes]
 
 
@@ -47,7 +53,9 @@ def _with_what_is_named(protocol: type[Protocol], sizes: dict[str, int]) -> dict
     options = {sort: name for name, sort in protocol.sort_names().items()}
     for element in protocol.ir.named_elements:
         assert isinstance(element.type, SortType)
-        number = found[element.name] if isinstance(element, ir.Constant) else int(element.value or 0)
+        number = (
+            found[element.name] if isinstance(element, ir.Constant) else int(element.value or 0)
+        )
         name = options[element.type]
         found[name] = max(found[name], number + 1 - element.type.cls.beyond)
     return found
@@ -110,7 +118,10 @@ class SmallClusters:
 
 def _is_switched_off(cluster: Protocol, obligation: Obligation) -> bool:
     """Whether the cluster lacks the obligation's action or lemma, although its class has it."""
-    whole, left = ({a.name for a in p.actions} | {q.name for q in p.properties} for p in (type(cluster).ir, cluster.ir))
+    whole, left = (
+        {a.name for a in p.actions} | {q.name for q in p.properties}
+        for p in (type(cluster).ir, cluster.ir)
+    )
     return bool({obligation.action, obligation.lemma} & (whole - left))
 
 
@@ -124,15 +135,23 @@ class _Steps:
         self.failing = {p.name: self.unrolling.failing(p) for p in properties}
         self.failing[DEFINED] = self.unrolling.meets_no_value([p for p in properties if p.on_step])
         for mapping in cluster.ir.refinements:
-            abstraction = Abstraction(self.unrolling.encoder, RefinementMapping(cluster, mapping.name).abstract, mapping)
+            abstraction = Abstraction(
+                self.unrolling.encoder, RefinementMapping(cluster, mapping.name).abstract, mapping
+            )
             unmatched = abstraction.unmatched(*self.unrolling.states)
-            self.failing[mapping.name] = self.unrolling.encoder.circuit.both(-self.unrolling.undefined, unmatched)
+            self.failing[mapping.name] = self.unrolling.encoder.circuit.both(
+                -self.unrolling.undefined, unmatched
+            )
 
     def find(self, obligation: Obligation, ends: float) -> Counterexample | None:
         """Find a step of the obligation's action that violates its lemma."""
-        taken = next(t.literal for t in self.unrolling.moves[0].actions if t.action.name == obligation.action)
+        taken = next(
+            t.literal for t in self.unrolling.moves[0].actions if t.action.name == obligation.action
+        )
         failing = self.unrolling.encoder.circuit.both(taken, self.failing[obligation.lemma])
-        return self.unrolling.find(EVERYTHING_DEFINED if obligation.lemma == DEFINED else obligation.lemma, failing, ends)
+        return self.unrolling.find(
+            EVERYTHING_DEFINED if obligation.lemma == DEFINED else obligation.lemma, failing, ends
+        )
 
 
 def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counterexample | None:
@@ -143,7 +162,9 @@ def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counte
     invariants = cluster.ir.of_kind("invariant")
     if goal is not None:
         later = cluster.theorems[cluster.theorems.index(goal.name) :]
-        unrolling = InductionSteps(cluster, 0, [p for p in invariants if p.name not in later], SLOTS)
+        unrolling = InductionSteps(
+            cluster, 0, [p for p in invariants if p.name not in later], SLOTS
+        )
         return unrolling.find(goal.name, unrolling.failing(goal), ends)
     unrolling = InductionSteps(cluster, 0, (), SLOTS)
     for prop in invariants:
@@ -176,5 +197,7 @@ def _images(cluster: Protocol, name: str, states: Sequence[State]) -> tuple[Stat
         return ()
     mapping = RefinementMapping(cluster, name)
     if len(states) == 2 and mapping.allows(*states):
-        raise EngineError(f"internal error: CPython finds the step of a counterexample to `{name}` allowed; please report it")
+        raise EngineError(
+            f"internal error: CPython finds the step of a counterexample to `{name}` allowed; please report it"
+        )
     return tuple(mapping.image(state) for state in states)

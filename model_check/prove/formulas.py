@@ -16,7 +16,21 @@ from model_check.prove.comparisons import Comparisons
 from model_check.prove.configurations import passes
 from model_check.prove.environment import Frame, Ground, Later, Lookup, Naming
 from model_check.prove.extremes import FOUND, follows_in_ring, has_values, is_extreme, ring_step
-from model_check.prove.sorts import FALSE, Universe, exists, fold_and, fold_if, fold_not, fold_or, forall, is_interned, le, lt, same, signed
+from model_check.prove.sorts import (
+    FALSE,
+    Universe,
+    exists,
+    fold_and,
+    fold_if,
+    fold_not,
+    fold_or,
+    forall,
+    is_interned,
+    le,
+    lt,
+    same,
+    signed,
+)
 from model_check.prove.values import (
     Entries,
     Members,
@@ -33,7 +47,17 @@ from model_check.prove.values import (
     shapes,
 )
 from spec.language import SpecError, ir
-from spec.language.types import BOOL, EnumType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
+from spec.language.types import (
+    BOOL,
+    EnumType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+)
 
 V = TypeVar("V", bound=Value)
 Case = tuple[tuple[z3.ExprRef, ...], Callable[[bool, Ground | None], z3.BoolRef], Value]
@@ -49,7 +73,9 @@ class Formulas(Comparisons):
 
     def refuse(self, expr: ir.Expr | ir.Statement, what: str) -> NoReturn:
         """Raise SpecError: the unbounded encoding does not support this."""
-        raise expr.place.error(f"{what} has no unbounded form; see docs/prove-a-spec.md for what has one")
+        raise expr.place.error(
+            f"{what} has no unbounded form; see docs/prove-a-spec.md for what has one"
+        )
 
     # --- Truth
 
@@ -69,21 +95,38 @@ class Formulas(Comparisons):
                 if z3.is_false(fails):
                     return self.holds(then, frame, truth, ground)
                 applies = self.holds(condition, frame, True, ground)
-                return fold_and([fold_or([fails, self.holds(then, frame, truth, ground)]), fold_or([applies, self.holds(otherwise, frame, truth, ground)])])
+                return fold_and(
+                    [
+                        fold_or([fails, self.holds(then, frame, truth, ground)]),
+                        fold_or([applies, self.holds(otherwise, frame, truth, ground)]),
+                    ]
+                )
             case ir.Quantifier(operator=operator, binders=binders, body=body):
                 universal = (operator == "all") == truth
-                return self._quantified(binders, frame, universal, ground, lambda inner, g: self.holds(body, inner, truth, g))
+                return self._quantified(
+                    binders,
+                    frame,
+                    universal,
+                    ground,
+                    lambda inner, g: self.holds(body, inner, truth, g),
+                )
             case ir.Call():
                 return passes(self, expr, frame, truth, ground)
             case ir.IsQuorum(members=members, sort=sort):
                 return self._quorum(members, sort, frame, truth, ground)
-            case ir.Compare(operator="==" | "!=" as operator, left=left, right=right) if left.type != BOOL:
+            case ir.Compare(operator="==" | "!=" as operator, left=left, right=right) if (
+                left.type != BOOL
+            ):
                 naming = Naming(self.universe, ground)
                 a, b = self.value(left, frame, naming), self.value(right, frame, naming)
                 return naming.close(self._equal(a, b, truth == (operator == "=="), naming))
             case ir.Member(element=element, set=members):
                 naming = Naming(self.universe, ground)
-                return naming.close(self.member(self.value(element, frame, naming), members, frame, truth, ground, naming))
+                return naming.close(
+                    self.member(
+                        self.value(element, frame, naming), members, frame, truth, ground, naming
+                    )
+                )
             case _:
                 naming = Naming(self.universe, ground)
                 return naming.close(signed(truth, self.exact(expr, frame, naming)))
@@ -106,20 +149,43 @@ class Formulas(Comparisons):
             case ir.IsNone(option=option):
                 return self.value_as(Optional, option, frame, naming).none
             case ir.Compare(operator="==" | "!=" as operator, left=left, right=right):
-                return signed(operator == "==", self._same(self.value(left, frame, naming), self.value(right, frame, naming), naming))
+                return signed(
+                    operator == "==",
+                    self._same(
+                        self.value(left, frame, naming), self.value(right, frame, naming), naming
+                    ),
+                )
             case ir.Compare(operator=">" | ">="):
                 return self.exact(expr.ascending, frame, naming)
-            case ir.Compare(operator=operator, left=left, right=right) if isinstance(left.type, SortType):
-                return self._ordered(operator, self.value(left, frame, naming), self.value(right, frame, naming), naming)
+            case ir.Compare(operator=operator, left=left, right=right) if isinstance(
+                left.type, SortType
+            ):
+                return self._ordered(
+                    operator,
+                    self.value(left, frame, naming),
+                    self.value(right, frame, naming),
+                    naming,
+                )
             case ir.Conditional(condition=condition, then=then, otherwise=otherwise):
                 test = self.exact(condition, frame, naming)
-                return fold_if(test, self.exact(then, frame, naming), self.exact(otherwise, frame, naming))
+                return fold_if(
+                    test, self.exact(then, frame, naming), self.exact(otherwise, frame, naming)
+                )
             case ir.Name() | ir.Read() | ir.Entry() | ir.Field() | ir.At() | ir.Unwrap():
                 return self.value_as(Scalar, expr, frame, naming).term
-            case ir.Compare(operator="<=", left=left, right=right) if isinstance(left.type, SetType):
-                return self._subset(self.value_as(Members, left, frame, naming), self.value_as(Members, right, frame, naming))
+            case ir.Compare(operator="<=", left=left, right=right) if isinstance(
+                left.type, SetType
+            ):
+                return self._subset(
+                    self.value_as(Members, left, frame, naming),
+                    self.value_as(Members, right, frame, naming),
+                )
             case ir.Member(element=element, set=members):
-                return self._has(self.value_as(Members, members, frame, naming), self.value(element, frame, naming), naming)
+                return self._has(
+                    self.value_as(Members, members, frame, naming),
+                    self.value(element, frame, naming),
+                    naming,
+                )
             case ir.Quantifier() | ir.IsQuorum() | ir.Call():
                 return self.holds(expr, frame, True, None)
             case ir.IsMajority():
@@ -131,7 +197,11 @@ class Formulas(Comparisons):
     def _ordered(self, operator: str, a: Value, b: Value, naming: Naming) -> z3.BoolRef:
         """`<` or `<=`. If all terms are ground, the compared values get names that other formulas can use."""
         if naming.ground is None and isinstance(a, Related) and isinstance(b, Scalar):
-            return fold_not(a.above(b.term)) if operator == "<=" else fold_and([fold_not(a.above(b.term)), fold_not(a.holds(b.term))])
+            return (
+                fold_not(a.above(b.term))
+                if operator == "<="
+                else fold_and([fold_not(a.above(b.term)), fold_not(a.holds(b.term))])
+            )
         if naming.ground is None and isinstance(b, Related):
             x = naming.term(a)
             return fold_or([b.above(x), b.holds(x)]) if operator == "<=" else b.above(x)
@@ -154,8 +224,14 @@ class Formulas(Comparisons):
         binder, *rest = binders
         parts = []
         for variables, within, value in self.range(binder.domain, binder.type, frame):
-            inner, known = frame.bind(binder.name, value), ground if not (variables and universal) else None
-            limits = [within(not universal, known), *(self.holds(f, inner, not universal, known) for f in binder.filters)]
+            inner, known = (
+                frame.bind(binder.name, value),
+                ground if not (variables and universal) else None,
+            )
+            limits = [
+                within(not universal, known),
+                *(self.holds(f, inner, not universal, known) for f in binder.filters),
+            ]
             body = self._quantified(tuple(rest), inner, universal, known, leaf)
             if universal:
                 parts.append(forall(variables, fold_or([*limits, body])))
@@ -172,10 +248,21 @@ class Formulas(Comparisons):
                 x = universe.fresh(universe.sort(sort), sort.name.lower())
                 return [((x,), _always, Scalar(sort, x))]
             case ir.SortDomain():
-                return [((), _always, rebuild(universe, type_, shape, ())) for shape, _ in shapes(type_)]
+                return [
+                    ((), _always, rebuild(universe, type_, shape, ())) for shape, _ in shapes(type_)
+                ]
             case ir.QuorumDomain(sort=sort):
                 q = universe.fresh(universe.quorum_sort(sort), "quorum")
-                return [((q,), _always, Members(SetType(sort), lambda _, columns: universe.in_quorum(sort, q, columns[0])))]
+                return [
+                    (
+                        (q,),
+                        _always,
+                        Members(
+                            SetType(sort),
+                            lambda _, columns: universe.in_quorum(sort, q, columns[0]),
+                        ),
+                    )
+                ]
             case ir.IndexDomain(sequence=sequence):
                 assert isinstance(type_, SortType)
                 i = universe.fresh(universe.sort(type_), "i")
@@ -187,11 +274,16 @@ class Formulas(Comparisons):
 
                 return [((i,), positioned, Scalar(type_, i))]
             case ir.SetDomain(set=members):
-                return [self._from_members(members, type_, shape, columns, frame) for shape, columns in self.shapes(type_)]
+                return [
+                    self._from_members(members, type_, shape, columns, frame)
+                    for shape, columns in self.shapes(type_)
+                ]
             case _:
                 raise SpecError(f"a name that ranges over {type_} has no unbounded form")
 
-    def _from_members(self, members: ir.Expr, type_: Type, shape: Shape, sorts: tuple[Type, ...], frame: Frame) -> Case:
+    def _from_members(
+        self, members: ir.Expr, type_: Type, shape: Shape, sorts: tuple[Type, ...], frame: Frame
+    ) -> Case:
         columns = tuple(self.universe.fresh(self.universe.sort(s), str(s).lower()) for s in sorts)
         value = rebuild(self.universe, type_, shape, columns)
 
@@ -201,7 +293,9 @@ class Formulas(Comparisons):
 
         return columns, within, value
 
-    def _quorum(self, members: ir.Expr, sort: SortType, frame: Frame, truth: bool, ground: Ground | None) -> z3.BoolRef:
+    def _quorum(
+        self, members: ir.Expr, sort: SortType, frame: Frame, truth: bool, ground: Ground | None
+    ) -> z3.BoolRef:
         """Some quorum lies within a set. Negated: every quorum has a member outside it."""
         universe = self.universe
         q = universe.fresh(universe.quorum_sort(sort), "quorum")
@@ -215,22 +309,39 @@ class Formulas(Comparisons):
 
     # --- Sets
 
-    def member(self, element: Value, members: ir.Expr, frame: Frame, truth: bool, ground: Ground | None, naming: Naming) -> z3.BoolRef:
+    def member(
+        self,
+        element: Value,
+        members: ir.Expr,
+        frame: Frame,
+        truth: bool,
+        ground: Ground | None,
+        naming: Naming,
+    ) -> z3.BoolRef:
         """Membership, asserted to be true or false. The caller must close the element's own names."""
         members, frame = frame.unfold(members)
         match members:
             case ir.SetExpr(elements=elements):
-                tests = [self._equal(element, self.value(e, frame, naming), truth, naming) for e in elements]
+                tests = [
+                    self._equal(element, self.value(e, frame, naming), truth, naming)
+                    for e in elements
+                ]
                 return fold_or(tests) if truth else fold_and(tests)
             case ir.SetOperation(operator=operator, left=left, right=right):
                 a = self.member(element, left, frame, truth, ground, naming)
-                b = self.member(element, right, frame, truth if operator != "-" else not truth, ground, naming)
+                b = self.member(
+                    element, right, frame, truth if operator != "-" else not truth, ground, naming
+                )
                 return fold_or([a, b]) if (operator == "|") == truth else fold_and([a, b])
-            case ir.SetComprehension(element=made, binders=(binder,)) if _only_filters(made, binder):
+            case ir.SetComprehension(element=made, binders=(binder,)) if _only_filters(
+                made, binder
+            ):
                 inner = frame.bind(binder.name, element)
                 within = [self.holds(f, inner, truth, ground) for f in binder.filters]
                 if isinstance(binder.domain, ir.SetDomain):
-                    within.append(self.member(element, binder.domain.set, frame, truth, ground, naming))
+                    within.append(
+                        self.member(element, binder.domain.set, frame, truth, ground, naming)
+                    )
                 elif isinstance(binder.domain, ir.IndexDomain):
                     found = self.value_as(Entries, binder.domain.sequence, frame, naming)
                     i = naming.term(element)
@@ -244,7 +355,10 @@ class Formulas(Comparisons):
 
                 return self._quantified(binders, frame, not truth, ground, made_equal)
             case _:
-                return signed(truth, self._has(self.value_as(Members, members, frame, naming), element, naming))
+                return signed(
+                    truth,
+                    self._has(self.value_as(Members, members, frame, naming), element, naming),
+                )
 
     # --- Values
 
@@ -291,11 +405,15 @@ class Formulas(Comparisons):
                     owner = self.signature.record(owner.type, owner.term)
                 assert isinstance(owner, Record)
                 return owner.fields[name]
-            case ir.Conditional(condition=condition, then=then, otherwise=otherwise) if expr.type != BOOL:
+            case ir.Conditional(condition=condition, then=then, otherwise=otherwise) if (
+                expr.type != BOOL
+            ):
                 test = self.exact(condition, frame, naming)
                 if z3.is_true(test) or z3.is_false(test):
                     return self.value(then if z3.is_true(test) else otherwise, frame, naming)
-                return choose(test, self.value(then, frame, naming), self.value(otherwise, frame, naming))
+                return choose(
+                    test, self.value(then, frame, naming), self.value(otherwise, frame, naming)
+                )
             case ir.Some(value=value):
                 assert isinstance(expr.type, OptionType)
                 return Optional(expr.type, FALSE, self.value(value, frame, naming))
@@ -325,7 +443,9 @@ class Formulas(Comparisons):
             case ir.Call(helper=helper):
                 return Scalar(expr.type, z3.Const(f"fixed!{helper.name}", universe.sort(expr.type)))
             case ir.At(sequence=sequence, position=position):
-                return self.value_as(Entries, sequence, frame, naming).at(self.term(position, frame, naming))
+                return self.value_as(Entries, sequence, frame, naming).at(
+                    self.term(position, frame, naming)
+                )
             case ir.Bound(sequence=sequence, which=which, type=type_):
                 found = self.value_as(Entries, sequence, frame, naming)
                 return Scalar(type_, found.last if which == "last" else found.after)
@@ -335,13 +455,17 @@ class Formulas(Comparisons):
                 return Scalar(type_, fold_if(le(a, b), least, greatest))
             case ir.Neighbour(of=of, by=by, type=SortType() as type_):
                 x = self.term(of, frame, naming)
-                return Scalar(type_, naming.after(x) if by == 1 else naming.before(x, universe.zero(type_)))
+                return Scalar(
+                    type_, naming.after(x) if by == 1 else naming.before(x, universe.zero(type_))
+                )
             case ir.ExtremumOver(type=SortType()):
                 return self._extreme(expr, frame, naming)
             case ir.Shift(type=SortType() as type_) if step := ring_step(expr):
                 x, zero = self.term(step.of, frame, naming), universe.zero(type_)
                 if step.forwards:
-                    return Scalar(type_, naming.the(x.sort(), lambda t: follows_in_ring(x, t, zero)))
+                    return Scalar(
+                        type_, naming.the(x.sort(), lambda t: follows_in_ring(x, t, zero))
+                    )
                 return Scalar(type_, naming.the(x.sort(), lambda t: follows_in_ring(t, x, zero)))
             case _:
                 self.refuse(expr, f"`{type(expr).__name__}` here")
@@ -350,7 +474,9 @@ class Formulas(Comparisons):
         """The least or the greatest of many values."""
 
         def fits(found: z3.ExprRef) -> z3.BoolRef:
-            return self.holds(is_extreme(expr), frame.bind(FOUND, Scalar(expr.type, found)), True, None)
+            return self.holds(
+                is_extreme(expr), frame.bind(FOUND, Scalar(expr.type, found)), True, None
+            )
 
         is_empty = self.holds(has_values(expr), frame, False, None)
         return Scalar(expr.type, naming.the(self.universe.sort(expr.type), fits, is_empty))
@@ -358,7 +484,10 @@ class Formulas(Comparisons):
     def _made_set(self, expr: ir.Expr, type_: SetType, frame: Frame, naming: Naming) -> Members:
         if isinstance(expr, ir.SetExpr):
             made = [self.value(e, frame, naming) for e in expr.elements]
-            return Members(type_, lambda shape, columns: fold_or([self.matches(v, shape, columns) for v in made]))
+            return Members(
+                type_,
+                lambda shape, columns: fold_or([self.matches(v, shape, columns) for v in made]),
+            )
 
         def has(shape: Shape, columns: tuple[z3.ExprRef, ...]) -> z3.BoolRef:
             element = rebuild(self.universe, type_.of, shape, columns)
@@ -370,7 +499,10 @@ class Formulas(Comparisons):
     def _record(self, expr: ir.RecordExpr, frame: Frame, naming: Naming) -> Value:
         type_ = expr.type
         assert isinstance(type_, RecordType)
-        fields = {n: self.value(e, frame, naming) for (n, _), e in zip(type_.fields, expr.fields, strict=True)}
+        fields = {
+            n: self.value(e, frame, naming)
+            for (n, _), e in zip(type_.fields, expr.fields, strict=True)
+        }
         if not is_interned(type_):
             return Record(type_, fields)
         if naming.ground is None:
@@ -385,22 +517,37 @@ class Formulas(Comparisons):
         assert isinstance(type_, (SeqType, WindowType))
         match expr:
             case ir.Append(sequence=sequence, entry=entry):
-                old, added = self.value_as(Entries, sequence, frame, naming), self.value(entry, frame, naming)
+                old, added = (
+                    self.value_as(Entries, sequence, frame, naming),
+                    self.value(entry, frame, naming),
+                )
                 last = naming.after(old.last)
-                return Entries(type_, old.after, last, lambda i: choose(same(i, last), added, old.at(i)))
+                return Entries(
+                    type_, old.after, last, lambda i: choose(same(i, last), added, old.at(i))
+                )
             case ir.Slice(sequence=sequence, after=after, last=last_expr):
                 old = self.value_as(Entries, sequence, frame, naming)
                 low, high = self.term(after, frame, naming), self.term(last_expr, frame, naming)
                 # An axiom says that no window ends before it begins. This must also hold in a branch that is not taken.
                 return Entries(type_, low, fold_if(le(low, high), high, low), old.at)
             case ir.Splice(sequence=sequence, at=at, window=window):
-                old, new = self.value_as(Entries, sequence, frame, naming), self.value_as(Entries, window, frame, naming)
+                old, new = (
+                    self.value_as(Entries, sequence, frame, naming),
+                    self.value_as(Entries, window, frame, naming),
+                )
                 cut = self.term(at, frame, naming)
-                return Entries(type_, old.after, new.last, lambda i: choose(lt(i, cut), old.at(i), new.at(i)))
+                return Entries(
+                    type_, old.after, new.last, lambda i: choose(lt(i, cut), old.at(i), new.at(i))
+                )
             case ir.Extend(sequence=sequence, window=window):
-                old, new = self.value_as(Entries, sequence, frame, naming), self.value_as(Entries, window, frame, naming)
+                old, new = (
+                    self.value_as(Entries, sequence, frame, naming),
+                    self.value_as(Entries, window, frame, naming),
+                )
                 last = fold_if(le(old.last, new.last), new.last, old.last)
-                return Entries(type_, old.after, last, lambda i: choose(le(i, old.last), old.at(i), new.at(i)))
+                return Entries(
+                    type_, old.after, last, lambda i: choose(le(i, old.last), old.at(i), new.at(i))
+                )
         raise AssertionError(expr)
 
 

@@ -35,7 +35,9 @@ def proof_graph(protocol: type[Protocol], supports: Supports) -> Graph:
     for mapping in protocol.ir.refinements:
         graph.add_node(mapping.name, topic=OWN, doc=mapping.doc.partition("\n")[0])
     if any(obligation.lemma == DEFINED for obligation in supports):
-        graph.add_node(DEFINED, topic=OWN, doc="Every expression has a value where it is evaluated.")
+        graph.add_node(
+            DEFINED, topic=OWN, doc="Every expression has a value where it is evaluated."
+        )
     for obligation, paths in supports.items():
         for other in sorted({name for path in paths for name in path}):
             # A support also names variables. Their types imply that each has a value, so they are not lemmas.

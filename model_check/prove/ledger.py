@@ -50,9 +50,13 @@ def _own_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
     try:
         found = json.loads(_with_present_names(path.read_text(encoding="utf-8"), protocol))
         entries = found["obligations"] if found["protocol"] == protocol.ir.name else []
-        return {outcome.obligation: outcome for outcome in map(_outcome, entries) if outcome.discharged}
+        return {
+            outcome.obligation: outcome for outcome in map(_outcome, entries) if outcome.discharged
+        }
     except (OSError, ValueError, KeyError, TypeError) as error:
-        raise IonianError(f"{path} is not a ledger ({type(error).__name__}: {error}); delete it, or write it again with `python -m proofs.ledger`") from None
+        raise IonianError(
+            f"{path} is not a ledger ({type(error).__name__}: {error}); delete it, or write it again with `python -m proofs.ledger`"
+        ) from None
 
 
 def _with_present_names(text: str, protocol: type[Protocol]) -> str:
@@ -63,7 +67,12 @@ def _with_present_names(text: str, protocol: type[Protocol]) -> str:
 
 
 def _outcome(entry: Mapping[str, Any]) -> Discharge:
-    return Discharge(Obligation(entry["action"], entry["lemma"]), entry["result"], float(entry["seconds"]), tuple(map(tuple, entry["support"])))
+    return Discharge(
+        Obligation(entry["action"], entry["lemma"]),
+        entry["result"],
+        float(entry["seconds"]),
+        tuple(map(tuple, entry["support"])),
+    )
 
 
 def entry_of(found: Discharge) -> dict[str, Any]:
@@ -79,15 +88,27 @@ def entry_of(found: Discharge) -> dict[str, Any]:
 
 def ledger_text(protocol: type[Protocol], outcomes: Sequence[Discharge], seed: int) -> str:
     """A ledger's text, one line for each obligation."""
-    lines = (json.dumps({**entry_of(f), "solver": solver_version(), "seed": seed}) for f in outcomes)
-    return f'{{"protocol": {json.dumps(protocol.ir.name)}, "obligations": [\n' + ",\n".join(lines) + "\n]}\n"
+    lines = (
+        json.dumps({**entry_of(f), "solver": solver_version(), "seed": seed}) for f in outcomes
+    )
+    return (
+        f'{{"protocol": {json.dumps(protocol.ir.name)}, "obligations": [\n'
+        + ",\n".join(lines)
+        + "\n]}\n"
+    )
 
 
 def users_of(lemma: str, hints: Mapping[Obligation, Discharge]) -> list[Obligation]:
     """The obligations of other lemmas that use this lemma."""
-    return [o for o, hint in hints.items() if o.lemma != lemma and any(lemma in support for support in hint.support)]
+    return [
+        o
+        for o, hint in hints.items()
+        if o.lemma != lemma and any(lemma in support for support in hint.support)
+    ]
 
 
 def redundant(protocol: type[Protocol], hints: Mapping[Obligation, Discharge]) -> list[str]:
     """The lemmas that no obligation of another lemma uses. The spec's own properties, which have no topic, are not included."""
-    return [p.name for p in protocol.ir.of_kind("invariant") if p.topic and not users_of(p.name, hints)]
+    return [
+        p.name for p in protocol.ir.of_kind("invariant") if p.topic and not users_of(p.name, hints)
+    ]

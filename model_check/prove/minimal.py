@@ -29,7 +29,9 @@ _QUESTIONS = 6
 class Minimizer:
     """Improves what is known of a proof's needs. It starts no search once `is_late` says so."""
 
-    def __init__(self, needs: Needs, prover: Prover, is_late: Callable[[], bool], seeds: int = 1) -> None:
+    def __init__(
+        self, needs: Needs, prover: Prover, is_late: Callable[[], bool], seeds: int = 1
+    ) -> None:
         self.needs, self.prover, self.is_late, self.seeds = needs, prover, is_late, seeds
         self.ladder = ladder(needs.protocol)
         self._searches: dict[tuple[frozenset[tuple[str, int]], str], StepSearch] = {}
@@ -42,7 +44,9 @@ class Minimizer:
     def show(self, obligation: Obligation, lemma: str, scopes: list[dict[str, int]]) -> bool:
         """Whether a step goes wrong without the lemma. Searches the scopes if none is known."""
         question = Question(obligation, (lemma,))
-        if self.needs.step(question) is None and (found := self._find(question, scopes, plain=False)):
+        if self.needs.step(question) is None and (
+            found := self._find(question, scopes, plain=False)
+        ):
             self.needs.add(self._shrunk(found))
         return self.needs.step(question) is not None
 
@@ -52,7 +56,9 @@ class Minimizer:
         queries = self.prover.encoding.queries(obligation)
         if self.is_late() or len(queries) != len(outcome.support):
             return False
-        rest = tuple(dict.fromkeys(name for path in outcome.support for name in path if name != lemma))
+        rest = tuple(
+            dict.fromkeys(name for path in outcome.support for name in path if name != lemma)
+        )
         began, smaller = time.process_time(), []
         for query, path in zip(queries, outcome.support, strict=True):
             found = self._without(query, path, lemma, rest) if lemma in path else path
@@ -116,7 +122,9 @@ class Minimizer:
                 break
         self._searches = {key: search for key, search in self._searches.items() if key[1] != rule}
 
-    def _find(self, question: Question, scopes: list[dict[str, int]], plain: bool) -> Confirmed | None:
+    def _find(
+        self, question: Question, scopes: list[dict[str, int]], plain: bool
+    ) -> Confirmed | None:
         for search in self._each_search(scopes, ""):
             if found := search.find(question, self.needs.assumed(question), plain):
                 return found
@@ -150,7 +158,10 @@ class Minimizer:
             values = dict(found.states[0].items())
             if values[name] != initial:
                 state = State(tuple(values), tuple((values | {name: initial}).values()))
-                found = confirm(cluster, question, assumed, state, next(iter(found.steps), None)) or found
+                found = (
+                    confirm(cluster, question, assumed, state, next(iter(found.steps), None))
+                    or found
+                )
         return found
 
 

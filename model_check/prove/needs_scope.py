@@ -65,7 +65,11 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
     nodes = list(translated((protocol.init, *protocol.actions, *proved, *mapped)))
     for mapping in protocol.refinements:
         target: ir.ProtocolIR = vars(mapping.target)["ir"]
-        calls = (node for node in ir.walk_all((target.init, *target.actions)) if isinstance(node, ir.Call))
+        calls = (
+            node
+            for node in ir.walk_all((target.init, *target.actions))
+            if isinstance(node, ir.Call)
+        )
         if target.switches or any(is_opaque(call.helper) for call in calls):
             _refuse("the refinement of a protocol with switches or configurations", mapping.place)
         if any(map(_is_over_subsets, ir.walk_all((target.init, *target.actions)))):
@@ -83,7 +87,9 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
     nodes = [node for node in nodes if id(node) not in uncounted and not is_of_a_sort(node)]
     for node in nodes:
         if isinstance(node, ir.Shift) and ir.wraps_around(node):
-            _refuse("a ring with other steps than `next_in_ring` and `previous_in_ring`", node.place)
+            _refuse(
+                "a ring with other steps than `next_in_ring` and `previous_in_ring`", node.place
+            )
     for node in reversed(nodes):
         if isinstance(node, ir.Expr) and type(node) in _COUNTING and not is_switch(node):
             _refuse(_COUNTING[type(node)], node.place)

@@ -64,11 +64,24 @@ def obligations_of(protocol: type[Protocol]) -> list[Obligation]:
     lemmas = [p.name for p in protocol.ir.of_kind("invariant") if p.name not in protocol.theorems]
     mappings = [r.name for r in protocol.ir.refinements]
     on_steps = protocol.ir.of_kind("action_property")
-    found = [Obligation(INITIATION, name) for name in (*lemmas, *mappings, *_defined(*protocol.ir.init.body))]
+    found = [
+        Obligation(INITIATION, name)
+        for name in (*lemmas, *mappings, *_defined(*protocol.ir.init.body))
+    ]
     for action in protocol.ir.actions:
         own = _defined(*action.parameters, *action.body, *(p.body for p in on_steps))
-        found += [Obligation(action.name, name) for name in (*lemmas, *(p.name for p in on_steps), *mappings, *own)]
-    return found + [Obligation(IMPLICATION, name) for name in (*arithmetic_of(protocol), *protocol.theorems, *_defined(*_of_one_state(protocol.ir)))]
+        found += [
+            Obligation(action.name, name)
+            for name in (*lemmas, *(p.name for p in on_steps), *mappings, *own)
+        ]
+    return found + [
+        Obligation(IMPLICATION, name)
+        for name in (
+            *arithmetic_of(protocol),
+            *protocol.theorems,
+            *_defined(*_of_one_state(protocol.ir)),
+        )
+    ]
 
 
 def untouched(protocol: type[Protocol]) -> frozenset[Obligation]:
@@ -82,7 +95,10 @@ def untouched(protocol: type[Protocol]) -> frozenset[Obligation]:
 
 def _reads_of_lemmas(protocol: ir.ProtocolIR) -> dict[str, set[str]]:
     lemmas = protocol.of_kind("invariant")
-    return {p.name: {node.variable for node in ir.walk(p.body) if isinstance(node, ir.Read)} for p in lemmas}
+    return {
+        p.name: {node.variable for node in ir.walk(p.body) if isinstance(node, ir.Read)}
+        for p in lemmas
+    }
 
 
 def _of_one_state(protocol: ir.ProtocolIR, about: frozenset[str] | None = None) -> list[ir.Expr]:
@@ -110,7 +126,9 @@ class Encoding:
         self.formulas = Formulas(self.universe, self.signature, without)
         self.steps = Steps(self.formulas)
         self.state: State = {v.name: self._variable(v) for v in self.ir.variables}
-        self.lemmas = [p.name for p in self.ir.of_kind("invariant") if p.name not in protocol.theorems]
+        self.lemmas = [
+            p.name for p in self.ir.of_kind("invariant") if p.name not in protocol.theorems
+        ]
         self.theorems = protocol.theorems
         self.properties = {p.name: p for p in self.ir.safety_properties}
         self.arithmetic = arithmetic_of(protocol, without)
@@ -141,7 +159,9 @@ class Encoding:
             if lemma in self.facts:
                 self.arithmetic[lemma]()  # refuses a fact that cannot be counted
                 return as_hypothesis(self.formulas, self.facts[lemma])
-            return self.formulas.holds(self.properties[lemma].body, Frame({}, self.state), True, None)
+            return self.formulas.holds(
+                self.properties[lemma].body, Frame({}, self.state), True, None
+            )
 
     @functools.cache  # noqa: B019  # as above
     def paths(self, action: str) -> tuple[list[Path], int]:
@@ -155,7 +175,11 @@ class Encoding:
             elif action == INITIATION:
                 found = self.steps.paths(self.ir.init, {})
             else:
-                found = [p for p in self.steps.paths(self.ir.action(action), self.state) if self._possible(p)]
+                found = [
+                    p
+                    for p in self.steps.paths(self.ir.action(action), self.state)
+                    if self._possible(p)
+                ]
             return found, next(names)
 
     def _possible(self, path: Path) -> bool:
@@ -173,7 +197,11 @@ class Encoding:
         paths, free = self.paths(obligation.action)
         with self.universe.names_from(free):
             if obligation.lemma == DEFINED:
-                return [Query(tuple(ground.facts), claim) for ground, claim in self._undefined(obligation, paths) if not z3.is_false(claim)]
+                return [
+                    Query(tuple(ground.facts), claim)
+                    for ground, claim in self._undefined(obligation, paths)
+                    if not z3.is_false(claim)
+                ]
             found = []
             for path in paths:
                 if self._leaves_alone(obligation, path):
@@ -188,9 +216,13 @@ class Encoding:
         """Whether a path of an action writes nothing that the lemma reads."""
         if obligation.action in (INITIATION, IMPLICATION) or obligation.lemma not in self._reads:
             return False
-        return all(path.frame.state[name] is self.state[name] for name in self._reads[obligation.lemma])
+        return all(
+            path.frame.state[name] is self.state[name] for name in self._reads[obligation.lemma]
+        )
 
-    def _negated_goals(self, obligation: Obligation, after: State, ground: Ground) -> list[z3.BoolRef]:
+    def _negated_goals(
+        self, obligation: Obligation, after: State, ground: Ground
+    ) -> list[z3.BoolRef]:
         """The claim, by cases, that the state after a path violates a property or a refinement."""
         if abstraction := self.abstractions.get(obligation.lemma):
             if obligation.action == INITIATION:
@@ -200,7 +232,9 @@ class Encoding:
         frame = Frame({}, self.state, after) if prop.on_step else Frame({}, after)
         return [self.formulas.holds(prop.body, frame, False, ground)]
 
-    def _undefined(self, obligation: Obligation, paths: list[Path]) -> Iterator[tuple[Ground, z3.BoolRef]]:
+    def _undefined(
+        self, obligation: Obligation, paths: list[Path]
+    ) -> Iterator[tuple[Ground, z3.BoolRef]]:
         """The claims that an evaluated expression has no value: in an action and the action properties, or in the other properties."""
         action, about = obligation.action, obligation.about
         if action == INITIATION:
@@ -210,8 +244,17 @@ class Encoding:
             expressions = _of_one_state(self.ir, about)
         else:
             yield from WatchedSteps(self.formulas).claims(self.ir.action(action), self.state)
-            expressions = [p.body for p in self.ir.of_kind("action_property") if about is None or p.name in about]
+            expressions = [
+                p.body
+                for p in self.ir.of_kind("action_property")
+                if about is None or p.name in about
+            ]
         for expr in expressions:
             for path in paths:
                 ground = path.ground.copy(goal=True)
-                yield ground, Definedness(self.formulas).undefined(expr, Frame({}, self.state, path.frame.state), ground)
+                yield (
+                    ground,
+                    Definedness(self.formulas).undefined(
+                        expr, Frame({}, self.state, path.frame.state), ground
+                    ),
+                )

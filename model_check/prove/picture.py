@@ -44,7 +44,9 @@ def _levels(graph: Graph, order: Sequence[str]) -> dict[str, int]:
     def visit(node: str) -> int:
         if node not in level:
             entered.add(node)
-            level[node] = 1 + max((visit(b) for b in graph[node] if b in level or b not in entered), default=-1)
+            level[node] = 1 + max(
+                (visit(b) for b in graph[node] if b in level or b not in entered), default=-1
+            )
         return level[node]
 
     for node in order:
@@ -122,10 +124,20 @@ def _columns(rows: list[list[_Item]], ways: Sequence[Sequence[_Item]]) -> dict[_
         for number in reversed(range(len(rows))) if upwards else range(len(rows)):
             wanted = {}
             for item in rows[number]:
-                near = [o for o in lines[item] if last or (height[o] > number if upwards else height[o] < number)]
+                near = [
+                    o
+                    for o in lines[item]
+                    if last or (height[o] > number if upwards else height[o] < number)
+                ]
                 # A straight line matters more than a line that meets its box in the middle.
-                weight = {o: 6 if isinstance(o, _Bend) and isinstance(item, _Bend) else 1 for o in near}
-                wanted[item] = sum(place[o] * weight[o] for o in near) / sum(weight.values()) if near else place[item]
+                weight = {
+                    o: 6 if isinstance(o, _Bend) and isinstance(item, _Bend) else 1 for o in near
+                }
+                wanted[item] = (
+                    sum(place[o] * weight[o] for o in near) / sum(weight.values())
+                    if near
+                    else place[item]
+                )
             if not last:
                 rows[number].sort(key=wanted.__getitem__)
             place.update(_spread(rows[number], wanted))
@@ -153,7 +165,9 @@ def draw(graph: Graph, topics: Sequence[str], links: Mapping[str, str]) -> str:
         heights += [height + _LABEL + (number + 0.5) * _ROW for number in range(count)]
         height += _LABEL + count * _ROW + _GAP / 2
     place = {item: (x[item], heights[number]) for number, row in enumerate(rows) for item in row}
-    segments = dict.fromkeys((one, other, way[-1]) for way in ways for one, other in itertools.pairwise(way))
+    segments = dict.fromkeys(
+        (one, other, way[-1]) for way in ways for one, other in itertools.pairwise(way)
+    )
     return "\n".join(
         [
             f'<svg xmlns="http://www.w3.org/2000/svg" width="{_WIDTH}" height="{height:.0f}" viewBox="0 0 {_WIDTH} {height:.0f}">',
@@ -161,8 +175,22 @@ def draw(graph: Graph, topics: Sequence[str], links: Mapping[str, str]) -> str:
             '<rect class="paper" width="100%" height="100%"/>',
             f'<text class="title" x="12" y="24">{escape(graph.graph["name"])}: each lemma, and the lemmas that it uses</text>',
             *bands,
-            *(_line(place[one], place[other], other == target, colour[graph.nodes[target]["topic"]]) for one, other, target in segments),
-            *(_box(graph, place[name], name, colour[graph.nodes[name]["topic"]], links.get(name, "")) for name in graph),
+            *(
+                _line(
+                    place[one], place[other], other == target, colour[graph.nodes[target]["topic"]]
+                )
+                for one, other, target in segments
+            ),
+            *(
+                _box(
+                    graph,
+                    place[name],
+                    name,
+                    colour[graph.nodes[name]["topic"]],
+                    links.get(name, ""),
+                )
+                for name in graph
+            ),
             "</svg>\n",
         ]
     )
@@ -184,7 +212,11 @@ def _line(start: tuple[float, float], end: tuple[float, float], arrives: bool, c
     kind = "" if y < v else ' class="up"'
     path = f'<path{kind} d="M{x:.0f},{y:.0f} v{side * half:.0f} C{x:.0f},{middle:.0f} {u:.0f},{middle:.0f} {u:.0f},{tip:.0f} V{v:.0f}" stroke="{colour}"/>'
     back = tip - side * 7 if y != v else tip + 7
-    return path + (f'<polygon points="{u - 4:.0f},{back:.0f} {u + 4:.0f},{back:.0f} {u:.0f},{tip:.0f}" fill="{colour}"/>' if arrives else "")
+    return path + (
+        f'<polygon points="{u - 4:.0f},{back:.0f} {u + 4:.0f},{back:.0f} {u:.0f},{tip:.0f}" fill="{colour}"/>'
+        if arrives
+        else ""
+    )
 
 
 def _box(graph: Graph, place: tuple[float, float], name: str, colour: str, link: str) -> str:

@@ -42,7 +42,9 @@ def _discharge(prover: Prover, obligation: Obligation, hint: Discharge | None) -
     try:
         return prover.discharge(obligation, hint)
     except (MemoryError, z3.Z3Exception) as error:
-        return Discharge(obligation, "unknown", time.perf_counter() - began, reason=str(error) or "out of memory")
+        return Discharge(
+            obligation, "unknown", time.perf_counter() - began, reason=str(error) or "out of memory"
+        )
 
 
 def _lost(obligation: Obligation, reason: str, seconds: float) -> Discharge:
@@ -65,7 +67,9 @@ class Worker(workers.Worker[Obligation, Discharge]):
         super().give(obligation)
 
 
-def discharge_all(task: Task, obligations: Sequence[Obligation], jobs: int, progress: Callable[[Discharge], None]) -> None:
+def discharge_all(
+    task: Task, obligations: Sequence[Obligation], jobs: int, progress: Callable[[Discharge], None]
+) -> None:
     """Discharge obligations in several processes. `progress` receives each outcome as it comes. No process outlives the call."""
     if jobs == IN_THIS_PROCESS:
         prover = Prover(task.load(), task.without, task.limits)

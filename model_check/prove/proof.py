@@ -55,11 +55,20 @@ class Selection:
             for name in names:
                 if name not in known:
                     instead = nearest_or(name, known, f"write one of {', '.join(known)}")
-                    raise SpecError(f"{protocol.ir.name} has no {kind} `{name}` to prove; {instead}")
-        chosen = [o for o in found if (not self.lemmas or o.lemma in self.lemmas) and (not self.actions or o.action in self.actions)]
+                    raise SpecError(
+                        f"{protocol.ir.name} has no {kind} `{name}` to prove; {instead}"
+                    )
+        chosen = [
+            o
+            for o in found
+            if (not self.lemmas or o.lemma in self.lemmas)
+            and (not self.actions or o.action in self.actions)
+        ]
         for name in self.lemmas:
             if not any(o.lemma == name for o in chosen):
-                raise SpecError(self._nothing_to_check(name, [o.action for o in found if o.lemma == name]))
+                raise SpecError(
+                    self._nothing_to_check(name, [o.action for o in found if o.lemma == name])
+                )
         return chosen
 
     def _nothing_to_check(self, lemma: str, possible: Sequence[str]) -> str:
@@ -135,7 +144,10 @@ class Proof(Judged):
             "assumed": assumptions(self.protocol),
             "switches": [name for name, _ in self.protocol.ir.switches],
             "without": sorted(self.without),
-            "selected": {"lemmas": list(self.selection.lemmas), "actions": list(self.selection.actions)},
+            "selected": {
+                "lemmas": list(self.selection.lemmas),
+                "actions": list(self.selection.actions),
+            },
             "solver": solver_version(),
             "seed": self.limits.seed,
             "timeout": self.limits.timeout,
@@ -149,14 +161,24 @@ class Proof(Judged):
         }
 
 
-def grounds_of(protocol: type[Protocol], outcomes: Collection[Discharge], searched: CrossCheck, selection: Selection = Selection()) -> Grounds:
+def grounds_of(
+    protocol: type[Protocol],
+    outcomes: Collection[Discharge],
+    searched: CrossCheck,
+    selection: Selection = Selection(),
+) -> Grounds:
     """What some discharged obligations show, and what they only assume."""
     done = {outcome.obligation for outcome in outcomes}
     shown = {obligation.lemma for obligation in done}
     used = {name for outcome in outcomes for support in outcome.support for name in support}
     needed = {DEFINED, *shown, *used, *arithmetic_of(protocol)}
-    missing = dict.fromkeys(o.lemma for o in obligations_of(protocol) if o.lemma in needed and o not in done)
-    stated = (*(p.name for p in protocol.ir.safety_properties), *(r.name for r in protocol.ir.refinements))
+    missing = dict.fromkeys(
+        o.lemma for o in obligations_of(protocol) if o.lemma in needed and o not in done
+    )
+    stated = (
+        *(p.name for p in protocol.ir.safety_properties),
+        *(r.name for r in protocol.ir.refinements),
+    )
     asked = selection.lemmas or stated
     checked = tuple(name for name in asked if name in shown)
     temporal = () if selection.lemmas else temporal_names(protocol.ir)
@@ -205,7 +227,9 @@ def extent_of(protocol: type[Protocol], selection: Selection = Selection()) -> I
     yield Caveat("skipped", NOT_COVERED, ("liveness", "implementations"), routine=True)
 
 
-def search_small_scopes(protocol: type[Protocol], names: Collection[str], without: Collection[str], seed: int) -> CrossCheck:
+def search_small_scopes(
+    protocol: type[Protocol], names: Collection[str], without: Collection[str], seed: int
+) -> CrossCheck:
     """Let CPython try to refute properties and mappings that the solver has proved.
 
     If the proof has left switches off, it also searches with them on: a spec that is wrong there
@@ -234,13 +258,27 @@ def _entry(found: Discharge) -> dict[str, Any]:
 def scope_of(protocol: type[Protocol]) -> str:
     """The sizes for which a proof holds, as text: any cluster size, log length, number of terms, values and messages."""
     voters = ir.sorts_with_quorums(protocol.ir)
-    logs = {t.index for t in ir.walk_all(tuple(v.type for v in protocol.ir.variables)) if isinstance(t, SeqType)}
-    counted = [scope_option(name)[2:].replace("-", " ") for name, sort in protocol.sort_names().items() if sort.name not in voters and sort not in logs]
-    if any(isinstance(parameter.domain, ir.SetDomain) for action in protocol.ir.actions for parameter in action.parameters):
+    logs = {
+        t.index
+        for t in ir.walk_all(tuple(v.type for v in protocol.ir.variables))
+        if isinstance(t, SeqType)
+    }
+    counted = [
+        scope_option(name)[2:].replace("-", " ")
+        for name, sort in protocol.sort_names().items()
+        if sort.name not in voters and sort not in logs
+    ]
+    if any(
+        isinstance(parameter.domain, ir.SetDomain)
+        for action in protocol.ir.actions
+        for parameter in action.parameters
+    ):
         counted.append("messages")
     found = ["cluster size"] * bool(voters) + ["log length"] * bool(logs)
     if counted:
-        found.append(f"number of {' and '.join([', '.join(counted[:-1]), counted[-1]] if counted[1:] else counted)}")
+        found.append(
+            f"number of {' and '.join([', '.join(counted[:-1]), counted[-1]] if counted[1:] else counted)}"
+        )
     if not found:
         return "all reachable states"
     return f"any {(' and ' if len(found) == 2 else ', ').join(found)}"
@@ -249,10 +287,19 @@ def scope_of(protocol: type[Protocol]) -> str:
 def assumptions(protocol: type[Protocol]) -> list[str]:
     """The axioms of a proof."""
     ordered = [s.name for s in protocol.ir.sorts if s.ordered]
-    orders = [f"{' and '.join(ordered)} {'are' if ordered[1:] else 'is'} totally ordered, with a least element"] if ordered else []
+    orders = (
+        [
+            f"{' and '.join(ordered)} {'are' if ordered[1:] else 'is'} totally ordered, with a least element"
+        ]
+        if ordered
+        else []
+    )
     # The quorums of configurations are proved to intersect. This leaves the system of `--quorums`.
     which = "fixed quorums" if protocol.ir.counting_facts else "quorums"
-    quorums = [f"any two {which} of {name} intersect" for name in sorted(ir.sorts_with_quorums(protocol.ir))]
+    quorums = [
+        f"any two {which} of {name} intersect"
+        for name in sorted(ir.sorts_with_quorums(protocol.ir))
+    ]
     stated = getattr(protocol, "rests_on", ())
     return [*quorums, *orders, *(stated if isinstance(stated, tuple) else ())]
 
@@ -264,24 +311,38 @@ def check_provable(protocol: type[Protocol]) -> None:
     name, place = protocol.ir.name, protocol.ir.place
     missing = [s.name for s in protocol.ir.sorts if s.cls not in order_of(protocol)]
     if missing:
-        raise place.error(f"`order` of {name} lacks {', '.join(missing)}; name every sort, from the highest to the lowest, or leave `order` out")
-    for reserved, definitions in ((DEFINED, protocol.ir.properties), (DEFINED, protocol.ir.refinements), (IMPLICATION, protocol.ir.actions)):
+        raise place.error(
+            f"`order` of {name} lacks {', '.join(missing)}; name every sort, from the highest to the lowest, or leave `order` out"
+        )
+    for reserved, definitions in (
+        (DEFINED, protocol.ir.properties),
+        (DEFINED, protocol.ir.refinements),
+        (IMPLICATION, protocol.ir.actions),
+    ):
         for definition in definitions:
             if definition.name == reserved:
-                raise definition.place.error(f"the name `{reserved}` is reserved in proofs; rename this method")
+                raise definition.place.error(
+                    f"the name `{reserved}` is reserved in proofs; rename this method"
+                )
     known = [p.name for p in protocol.ir.of_kind("invariant")]
     facts = arithmetic_of(protocol)
     for prop in protocol.ir.properties:
         if prop.name in facts:
-            raise prop.place.error(f"the name `{prop.name}` is reserved in this proof; rename this method")
+            raise prop.place.error(
+                f"the name `{prop.name}` is reserved in this proof; rename this method"
+            )
         for used in prop.uses:
             if used not in (*known, *facts, *protocol.dropped_lemmas):
                 instead = nearest_or(used, [*known, *facts], "name an invariant or a lemma")
-                raise prop.place.error(f"`uses` of `{prop.name}` names `{used}`, which is not a lemma; {instead}")
+                raise prop.place.error(
+                    f"`uses` of `{prop.name}` names `{used}`, which is not a lemma; {instead}"
+                )
     for theorem in protocol.theorems:
         if theorem not in known:
             instead = nearest_or(theorem, known, f"write one of {', '.join(known)}")
-            raise place.error(f"`theorems` of {name} names `{theorem}`, which is not an invariant or a lemma; {instead}")
+            raise place.error(
+                f"`theorems` of {name} names `{theorem}`, which is not an invariant or a lemma; {instead}"
+            )
 
 
 def prove(
@@ -317,7 +378,9 @@ def prove(
 
     while level and not stopped:
         try:
-            discharge_all(Task(load, removed, hints, limits), _longest_first(level, hints), jobs, note)
+            discharge_all(
+                Task(load, removed, hints, limits), _longest_first(level, hints), jobs, note
+            )
         except KeyboardInterrupt:
             stopped = "interrupted"
         # Also after an interrupt: without the next level, the selected lemmas are not proved.
@@ -326,7 +389,9 @@ def prove(
         for obligation in level:
             found.pop(obligation, None)
     outcomes = tuple(found.get(o) or Discharge(o, "not tried") for o in wanted)
-    proof = Proof(protocol, outcomes, selection, removed, limits, time.perf_counter() - began, stopped)
+    proof = Proof(
+        protocol, outcomes, selection, removed, limits, time.perf_counter() - began, stopped
+    )
     try:
         return replace(proof, cross_check=_cross_check(proof))
     except KeyboardInterrupt:
@@ -352,11 +417,15 @@ def _cross_check(proof: Proof) -> CrossCheck | None:
     return found if found.refutation else None
 
 
-def _next_level(protocol: type[Protocol], wanted: Sequence[Obligation], found: Mapping[Obligation, Discharge]) -> list[Obligation]:
+def _next_level(
+    protocol: type[Protocol], wanted: Sequence[Obligation], found: Mapping[Obligation, Discharge]
+) -> list[Obligation]:
     """The obligations of the lemmas that were assumed so far and are not yet proved themselves. None if an obligation is open: that settles the verdict."""
     if any(o not in found or not found[o].discharged for o in wanted):
         return []
-    assumed = {name for outcome in found.values() for support in outcome.support for name in support}
+    assumed = {
+        name for outcome in found.values() for support in outcome.support for name in support
+    }
     assumed.update(arithmetic_of(protocol))
     lemmas = [o for o in obligations_of(protocol) if o.lemma in assumed and o not in found]
     return lemmas or _definedness(protocol, wanted)
@@ -376,7 +445,9 @@ def _definedness(protocol: type[Protocol], proved: Sequence[Obligation]) -> list
     return found
 
 
-def _longest_first(obligations: Sequence[Obligation], hints: Mapping[Obligation, Discharge]) -> list[Obligation]:
+def _longest_first(
+    obligations: Sequence[Obligation], hints: Mapping[Obligation, Discharge]
+) -> list[Obligation]:
     """Obligations in order of their earlier duration, longest first, so that no process is left alone with a long one.
 
     Unknown durations come even before.

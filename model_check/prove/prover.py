@@ -16,7 +16,14 @@ import z3
 from model_check.behaviour.deadline import check_deadline, seconds_for_query
 from model_check.bounded.circuit import z3_limit
 from model_check.prove.finite_models import SmallClusters, SmallStep
-from model_check.prove.obligations import IMPLICATION, INITIATION, UNTOUCHED, Encoding, Obligation, Query
+from model_check.prove.obligations import (
+    IMPLICATION,
+    INITIATION,
+    UNTOUCHED,
+    Encoding,
+    Obligation,
+    Query,
+)
 from model_check.prove.sorts import subterms
 from spec.language import Protocol
 
@@ -102,15 +109,29 @@ class Prover:
         used: list[Support] = []
         looked = False
         for query, known in zip(queries, self.hinted(hint, len(queries)), strict=True):
-            support = self.at_once(query, obligation, known, max(1.0, 5 * hint.seconds) if hint is not None else 1.0)
+            support = self.at_once(
+                query, obligation, known, max(1.0, 5 * hint.seconds) if hint is not None else 1.0
+            )
             if support is None and not looked:
                 looked, found = True, self.small_step(obligation)
                 if found is not None:
-                    return Discharge(obligation, "sat", time.perf_counter() - began, tuple(used), counterexample=found)
+                    return Discharge(
+                        obligation,
+                        "sat",
+                        time.perf_counter() - began,
+                        tuple(used),
+                        counterexample=found,
+                    )
             if support is None:
                 result, support = self.refute(query, obligation, known)
                 if result != z3.unsat:
-                    return Discharge(obligation, str(result), time.perf_counter() - began, tuple(used), self._reason)
+                    return Discharge(
+                        obligation,
+                        str(result),
+                        time.perf_counter() - began,
+                        tuple(used),
+                        self._reason,
+                    )
             if obligation.about is not None and support:
                 # Hints are for all properties. Each lemma that stays here must be proved, too.
                 support = self.core(query, support, 1.0)
@@ -128,7 +149,12 @@ class Prover:
         """The formulas that must be unsatisfiable together."""
         if query.is_arithmetic:
             return [query.goal]
-        return [*self.encoding.axioms, *query.facts, query.goal, *(self.known(name) for name in support)]
+        return [
+            *self.encoding.axioms,
+            *query.facts,
+            query.goal,
+            *(self.known(name) for name in support),
+        ]
 
     def small_step(self, obligation: Obligation) -> SmallStep | None:
         """A counterexample to induction in a small cluster."""
@@ -136,18 +162,27 @@ class Prover:
             return None
         return self.clusters.find(obligation, min(self.limits.timeout, seconds_for_query()))
 
-    def at_once(self, query: Query, obligation: Obligation, hint: Support | None, seconds: float) -> Support | None:
+    def at_once(
+        self, query: Query, obligation: Obligation, hint: Support | None, seconds: float
+    ) -> Support | None:
         """Try to refute a query without a search: with the lemmas that served before, or with the lemma alone. None if neither works within the time."""
         for support in itertools.islice(self.attempts(query, obligation, hint), 2):
             if self.check(query, support, min(seconds, self.limits.timeout / 2)) == z3.unsat:
                 return support
         return None
 
-    def refute(self, query: Query, obligation: Obligation, hint: Support | None) -> tuple[z3.CheckSatResult, Support]:
+    def refute(
+        self, query: Query, obligation: Obligation, hint: Support | None
+    ) -> tuple[z3.CheckSatResult, Support]:
         """Show that a query is unsatisfiable, and with which lemmas. The result is `sat` only if the query is satisfiable with all lemmas."""
         left = self.limits.timeout
         for support in self.attempts(query, obligation, hint):
-            if self.check(query, support, min(left, self.limits.timeout / (2 if support == hint else 8))) == z3.unsat:
+            if (
+                self.check(
+                    query, support, min(left, self.limits.timeout / (2 if support == hint else 8))
+                )
+                == z3.unsat
+            ):
                 return z3.unsat, support
             left -= self._spent
             if left <= 0:
@@ -160,7 +195,9 @@ class Prover:
         usable = self.usable(obligation)
         return (*usable, *(self.encoding.totality if usable else ()))
 
-    def attempts(self, query: Query, obligation: Obligation, hint: Support | None) -> Iterator[Support]:
+    def attempts(
+        self, query: Query, obligation: Obligation, hint: Support | None
+    ) -> Iterator[Support]:
         """Sets of lemmas to try before all of them: those that served before, the lemma alone, then those that share most symbols with the query."""
         usable = self.usable(obligation)
         own = (obligation.lemma,) if obligation.lemma in usable else ()
@@ -183,7 +220,9 @@ class Prover:
         """Lemmas, in order of the share of their symbols that occurs in the query."""
         spoken = symbols([*query.facts, query.goal])
         own = {name: self._traits(name)[0] for name in usable}
-        return sorted(usable, key=lambda name: (-len(own[name] & spoken) / max(1, len(own[name])), name))
+        return sorted(
+            usable, key=lambda name: (-len(own[name] & spoken) / max(1, len(own[name])), name)
+        )
 
     @functools.cache  # noqa: B019  # a prover lives as long as the process that proves with it
     def _traits(self, name: str) -> tuple[frozenset[str], bool]:
@@ -240,7 +279,11 @@ class Prover:
 def symbols(formulas: Sequence[z3.ExprRef]) -> frozenset[str]:
     """The functions and relations that occur in formulas."""
     used = (item.decl() for item in subterms(formulas) if z3.is_app(item) and item.num_args() > 0)
-    return frozenset(f.name() for f in used if f.kind() == z3.Z3_OP_UNINTERPRETED and not f.name().startswith("le_"))
+    return frozenset(
+        f.name()
+        for f in used
+        if f.kind() == z3.Z3_OP_UNINTERPRETED and not f.name().startswith("le_")
+    )
 
 
 def feeds_itself(formula: z3.ExprRef, outer: frozenset[str] = frozenset()) -> bool:

@@ -42,7 +42,9 @@ class Abstraction:
         self.universe = formulas.universe
         missing = [s.name for s in self.ir.sorts if s not in self.universe.protocol.sorts]
         if missing:
-            raise mapping.place.error(f"`{mapping.name}`: {self.universe.protocol.name} must also use the sorts of {self.ir.name}: {', '.join(missing)}")
+            raise mapping.place.error(
+                f"`{mapping.name}`: {self.universe.protocol.name} must also use the sorts of {self.ir.name}: {', '.join(missing)}"
+            )
         self.concrete = formulas
         # The abstract protocol keeps all its rules, even one with the same name as a removed rule of the concrete protocol.
         self.formulas = Formulas(formulas.universe, formulas.signature, frozenset())
@@ -56,27 +58,43 @@ class Abstraction:
         """The claim, by cases, that a concrete step is neither a step of the abstract protocol nor a stutter."""
         old, new = self._image(before), self._image(after)
         for name, expr in self.mapping.assignments:
-            if all(before[r.variable] is after[r.variable] for r in ir.walk(expr) if isinstance(r, ir.Read)):
+            if all(
+                before[r.variable] is after[r.variable]
+                for r in ir.walk(expr)
+                if isinstance(r, ir.Read)
+            ):
                 new[name] = old[name]
         mentioned = ground_terms([*self._ends(old, new, ground), *ground.facts])
         changed = self._differ(old, new, ground)
         if z3.is_false(changed):
             return [changed]
-        refusals = [self._refusal(action, old, new, ground, mentioned) for action in self.ir.actions]
+        refusals = [
+            self._refusal(action, old, new, ground, mentioned) for action in self.ir.actions
+        ]
         return split([changed, *refusals])
 
     # --- Abstract states
 
     def _image(self, state: State) -> dict[str, Callable[[tuple[z3.ExprRef, ...]], Value]]:
         """The abstract state for a concrete state."""
-        return {name: self._mapped(expr, Frame({}, state)) for name, expr in self.mapping.assignments}
+        return {
+            name: self._mapped(expr, Frame({}, state)) for name, expr in self.mapping.assignments
+        }
 
     def _mapped(self, expr: ir.Expr, frame: Frame) -> Callable[[tuple[z3.ExprRef, ...]], Value]:
         match expr:
             case ir.Read(variable=variable, keys=()):
                 return frame.state[variable]
             case ir.MapComprehension(binders=binders, value=value):
-                return lambda keys: self._unnamed(value, replace(frame, names={b.name: Scalar(b.type, k) for b, k in zip(binders, keys, strict=True)}))
+                return lambda keys: self._unnamed(
+                    value,
+                    replace(
+                        frame,
+                        names={
+                            b.name: Scalar(b.type, k) for b, k in zip(binders, keys, strict=True)
+                        },
+                    ),
+                )
             case _ if not isinstance(expr.type, MapType):
                 return lambda _: self._unnamed(expr, frame)
         self.concrete.refuse(expr, "this value of a map in a refinement mapping")
@@ -95,7 +113,9 @@ class Abstraction:
         for variable in self.ir.variables:
             if a[variable.name] is b[variable.name]:
                 continue
-            keys = tuple(self.universe.fresh(self.universe.sort(k), k.name.lower()) for k in variable.keys)
+            keys = tuple(
+                self.universe.fresh(self.universe.sort(k), k.name.lower()) for k in variable.keys
+            )
             unequal = self.formulas.differ(a[variable.name](keys), b[variable.name](keys), ground)
             parts.append(unequal if ground is not None else exists(keys, unequal))
         return fold_or(parts)
@@ -103,7 +123,11 @@ class Abstraction:
     def _ends(self, old: State, new: State, ground: Ground) -> list[z3.ExprRef]:
         """The last entries of sequences that changed. An appended entry need not be a parameter of the concrete step."""
         naming = Naming(self.universe, ground)
-        changed = [v for v in self.ir.variables if isinstance(v.type, SeqType) and old[v.name] is not new[v.name]]
+        changed = [
+            v
+            for v in self.ir.variables
+            if isinstance(v.type, SeqType) and old[v.name] is not new[v.name]
+        ]
         found = []
         for variable in changed:
             sequence = new[variable.name](())
@@ -115,16 +139,27 @@ class Abstraction:
 
     # --- Abstract steps
 
-    def _refusal(self, action: ir.Action, before: State, after: State, ground: Ground, mentioned: Sequence[z3.ExprRef]) -> z3.BoolRef:
+    def _refusal(
+        self,
+        action: ir.Action,
+        before: State,
+        after: State,
+        ground: Ground,
+        mentioned: Sequence[z3.ExprRef],
+    ) -> z3.BoolRef:
         """The claim that an abstract action leads from one abstract state to another for none of its parameters."""
         parts = []
         for frame, bound, outside in self._choices(action.parameters, Frame({}, before), mentioned):
             known = ground if not bound else None
-            refused = self._refused(action.body, frame, known, functools.partial(self._misses, after, bound, ground))
+            refused = self._refused(
+                action.body, frame, known, functools.partial(self._misses, after, bound, ground)
+            )
             parts.append(forall(bound, fold_or([*outside, refused])))
         return fold_and(parts)
 
-    def _misses(self, after: State, bound: Sequence[z3.ExprRef], ground: Ground, end: Frame) -> z3.BoolRef:
+    def _misses(
+        self, after: State, bound: Sequence[z3.ExprRef], ground: Ground, end: Frame
+    ) -> z3.BoolRef:
         """The claim that an abstract step ends in another state. It uses constants if no bound variable occurs in the end state."""
         trial = ground.copy(goal=ground.goal)
         formula = self._differ(end.state, after, trial)
@@ -149,10 +184,18 @@ class Abstraction:
                     chosen = replace_term(chosen, x, term)
                 outside = z3.substitute(within(False, None), *zip(variables, terms, strict=True))
                 free = tuple(x for x, term in zip(variables, terms, strict=True) if x.eq(term))
-                for inner, bound, limits in self._choices(rest, frame.bind(binder.name, chosen), mentioned):
+                for inner, bound, limits in self._choices(
+                    rest, frame.bind(binder.name, chosen), mentioned
+                ):
                     yield inner, (*free, *bound), (outside, *limits)
 
-    def _refused(self, statements: Sequence[ir.Statement], frame: Frame, ground: Ground | None, then: Callable[[Frame], z3.BoolRef]) -> z3.BoolRef:
+    def _refused(
+        self,
+        statements: Sequence[ir.Statement],
+        frame: Frame,
+        ground: Ground | None,
+        then: Callable[[Frame], z3.BoolRef],
+    ) -> z3.BoolRef:
         """The claim that a guard among the statements fails, that one passes the end of a sort, or that `then` fails after them."""
         if not statements:
             return then(frame)
@@ -175,7 +218,13 @@ class Abstraction:
             claim = self.steps.claim(statement, frame, own)
         return exists(named, fold_and([*own.facts, claim]))
 
-    def _fails(self, statements: Sequence[ir.Statement], frame: Frame, ground: Ground | None, then: Callable[[Frame], z3.BoolRef]) -> z3.BoolRef:
+    def _fails(
+        self,
+        statements: Sequence[ir.Statement],
+        frame: Frame,
+        ground: Ground | None,
+        then: Callable[[Frame], z3.BoolRef],
+    ) -> z3.BoolRef:
         """The same claim, if the first statement does not pass the end of a sort."""
         statement, *rest = statements
 
@@ -186,7 +235,9 @@ class Abstraction:
             case ir.Require(condition=condition):
                 return fold_or([self.formulas.holds(condition, frame, False, ground), go_on(frame)])
             case ir.If(condition=condition, then=block, otherwise=otherwise):
-                fails, applies = (self.formulas.holds(condition, frame, truth, ground) for truth in (False, True))
+                fails, applies = (
+                    self.formulas.holds(condition, frame, truth, ground) for truth in (False, True)
+                )
                 return fold_and(
                     [
                         fold_or([fails, self._refused(block, frame, ground, go_on)]),
@@ -196,14 +247,21 @@ class Abstraction:
             case ir.Let(name=name, value=value) if not isinstance(value, ir.First):
                 return self._refused(rest, frame.bind(name, Later(value, frame)), ground, then)
             case ir.Perform(procedure=procedure, arguments=arguments):
-                return self._refused(procedure.body, frame.enter(procedure, arguments), ground, go_on)
+                return self._refused(
+                    procedure.body, frame.enter(procedure, arguments), ground, go_on
+                )
             case ir.Store() | ir.Insert() | ir.Remove() | ir.ForEach():
                 known = ground if ground is not None else Ground()
                 (end,) = self.steps.effect(statement, Path(frame, known))
                 if ground is None and known.facts:
-                    self.formulas.refuse(statement, "a value that must be named for any parameters of an abstract action")
+                    self.formulas.refuse(
+                        statement,
+                        "a value that must be named for any parameters of an abstract action",
+                    )
                 return go_on(end.frame)
-        self.formulas.refuse(statement, f"`{type(statement).__name__}` in an action of an abstract protocol")
+        self.formulas.refuse(
+            statement, f"`{type(statement).__name__}` in an action of an abstract protocol"
+        )
 
 
 def split(conjuncts: Sequence[z3.BoolRef]) -> list[z3.BoolRef]:
@@ -225,7 +283,9 @@ def alternatives(formula: z3.BoolRef) -> list[z3.BoolRef]:
     if z3.is_or(formula):
         return [option for part in formula.children() for option in alternatives(part)]
     if z3.is_not(formula) and z3.is_and(formula.arg(0)):
-        return [option for part in formula.arg(0).children() for option in alternatives(fold_not(part))]
+        return [
+            option for part in formula.arg(0).children() for option in alternatives(fold_not(part))
+        ]
     return [formula]
 
 

@@ -15,7 +15,16 @@ from typing import cast
 import z3
 
 from spec.language import SpecError, ir
-from spec.language.types import BoolType, EnumType, RecordType, SeqType, SetType, SortType, Type, WindowType
+from spec.language.types import (
+    BoolType,
+    EnumType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+)
 
 TRUE, FALSE = z3.BoolVal(True), z3.BoolVal(False)
 
@@ -59,14 +68,23 @@ def same(a: z3.ExprRef, b: z3.ExprRef) -> z3.BoolRef:
     """Equality, folded where both sides are one term or two different constants of an enumeration."""
     if a.eq(b):
         return z3.BoolVal(True)
-    if z3.is_app(a) and z3.is_app(b) and a.num_args() == 0 == b.num_args() and a.decl().kind() == b.decl().kind() == z3.Z3_OP_DT_CONSTRUCTOR:
+    if (
+        z3.is_app(a)
+        and z3.is_app(b)
+        and a.num_args() == 0 == b.num_args()
+        and a.decl().kind() == b.decl().kind() == z3.Z3_OP_DT_CONSTRUCTOR
+    ):
         return z3.BoolVal(False)
     return a == b
 
 
 def le(a: z3.ExprRef, b: z3.ExprRef) -> z3.BoolRef:
     """`a <= b` in an ordered sort."""
-    return TRUE if a.eq(b) else z3.Function(f"le_{a.sort().name()}", a.sort(), a.sort(), z3.BoolSort())(a, b)
+    return (
+        TRUE
+        if a.eq(b)
+        else z3.Function(f"le_{a.sort().name()}", a.sort(), a.sort(), z3.BoolSort())(a, b)
+    )
 
 
 def lt(a: z3.ExprRef, b: z3.ExprRef) -> z3.BoolRef:
@@ -76,12 +94,20 @@ def lt(a: z3.ExprRef, b: z3.ExprRef) -> z3.BoolRef:
 
 def forall(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
     """A universal quantifier; only the body if there are no variables or the body is constant."""
-    return body if not variables or z3.is_true(body) or z3.is_false(body) else z3.ForAll(list(variables), body)
+    return (
+        body
+        if not variables or z3.is_true(body) or z3.is_false(body)
+        else z3.ForAll(list(variables), body)
+    )
 
 
 def exists(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
     """An existential quantifier; only the body if there are no variables or the body is constant."""
-    return body if not variables or z3.is_true(body) or z3.is_false(body) else z3.Exists(list(variables), body)
+    return (
+        body
+        if not variables or z3.is_true(body) or z3.is_false(body)
+        else z3.Exists(list(variables), body)
+    )
 
 
 @functools.cache
@@ -91,12 +117,17 @@ def _enumeration(name: str, members: tuple[str, ...]) -> tuple[z3.SortRef, list[
         return cast(tuple[z3.SortRef, list[z3.ExprRef]], z3.EnumSort(name, list(members)))
     except z3.Z3Exception:
         # Another protocol uses the name, or a member's name, for something else.
-        return cast(tuple[z3.SortRef, list[z3.ExprRef]], z3.EnumSort(f"{name}:{'|'.join(members)}", [f"{name}.{m}" for m in members]))
+        return cast(
+            tuple[z3.SortRef, list[z3.ExprRef]],
+            z3.EnumSort(f"{name}:{'|'.join(members)}", [f"{name}.{m}" for m in members]),
+        )
 
 
 def is_interned(type_: Type) -> bool:
     """Whether values of a record type get a sort of their own. These are records that contain sequences or windows."""
-    return isinstance(type_, RecordType) and any(isinstance(t, (SeqType, WindowType, SetType)) or is_interned(t) for _, t in type_.fields)
+    return isinstance(type_, RecordType) and any(
+        isinstance(t, (SeqType, WindowType, SetType)) or is_interned(t) for _, t in type_.fields
+    )
 
 
 class Universe:
@@ -125,7 +156,9 @@ class Universe:
         if sort.ordered:
             x, y, w = (z3.Const(f"{sort.name.lower()}{i}", declared) for i in range(3))
             self.axioms += [
-                z3.ForAll([x], z3.Function(f"le_{sort.name}", declared, declared, z3.BoolSort())(x, x)),
+                z3.ForAll(
+                    [x], z3.Function(f"le_{sort.name}", declared, declared, z3.BoolSort())(x, x)
+                ),
                 z3.ForAll([x, y], z3.Or(le(x, y), le(y, x))),
                 z3.ForAll([x, y], z3.Implies(z3.And(le(x, y), le(y, x)), x == y)),
                 z3.ForAll([x, y, w], z3.Implies(z3.And(le(x, y), le(y, w)), le(x, w))),
@@ -139,7 +172,12 @@ class Universe:
             self._sorts[name] = z3.DeclareSort(name)
             q, r = (z3.Const(n, self._sorts[name]) for n in "qr")
             x = z3.Const("x", self.sort(sort))
-            self.axioms.append(z3.ForAll([q, r], z3.Exists([x], z3.And(self.in_quorum(sort, q, x), self.in_quorum(sort, r, x)))))
+            self.axioms.append(
+                z3.ForAll(
+                    [q, r],
+                    z3.Exists([x], z3.And(self.in_quorum(sort, q, x), self.in_quorum(sort, r, x))),
+                )
+            )
         return self._sorts[name]
 
     def _beside_sorts(self, name: str) -> str:
@@ -148,7 +186,9 @@ class Universe:
 
     def in_quorum(self, sort: SortType, quorum: z3.ExprRef, element: z3.ExprRef) -> z3.BoolRef:
         """Whether an element belongs to a quorum."""
-        return z3.Function(f"in_quorum_{sort.name}", self.quorum_sort(sort), self.sort(sort), z3.BoolSort())(quorum, element)
+        return z3.Function(
+            f"in_quorum_{sort.name}", self.quorum_sort(sort), self.sort(sort), z3.BoolSort()
+        )(quorum, element)
 
     def sort(self, type_: Type) -> z3.SortRef:
         """The Z3 sort for a type's scalars, or for the names of interned records."""
@@ -160,7 +200,9 @@ class Universe:
             case EnumType(name=name, members=members):
                 return _enumeration(name, members)[0]
             case RecordType(name=name) if is_interned(type_):
-                return z3.DeclareSort(f"{name}!record" if name.startswith("Quorum_") else self._beside_sorts(name))
+                return z3.DeclareSort(
+                    f"{name}!record" if name.startswith("Quorum_") else self._beside_sorts(name)
+                )
             case _:
                 raise AssertionError(type_)
 

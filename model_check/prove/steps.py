@@ -17,8 +17,28 @@ from model_check.prove.configurations import new_group
 from model_check.prove.environment import Frame, Ground, Later, Lookup, Naming, State
 from model_check.prove.formulas import Formulas
 from model_check.prove.sort_ends import stays
-from model_check.prove.sorts import FALSE, TRUE, fold_and, fold_if, fold_not, fold_or, forall, le, same
-from model_check.prove.values import Members, Optional, Record, Related, Scalar, Value, anything, choose, mentions
+from model_check.prove.sorts import (
+    FALSE,
+    TRUE,
+    fold_and,
+    fold_if,
+    fold_not,
+    fold_or,
+    forall,
+    le,
+    same,
+)
+from model_check.prove.values import (
+    Members,
+    Optional,
+    Record,
+    Related,
+    Scalar,
+    Value,
+    anything,
+    choose,
+    mentions,
+)
 from model_check.prove.values import replace as replace_term
 from spec.language import ir
 from spec.language.checks import accesses
@@ -80,10 +100,16 @@ class Steps:
             return
         if isinstance(binder.domain, ir.SubsetDomain):
             group = new_group(self.universe, SetType(binder.domain.sort))
-            yield replace(path.fork().bind(binder.name, group), parameters=(*path.parameters, (binder.name, group)))
+            yield replace(
+                path.fork().bind(binder.name, group),
+                parameters=(*path.parameters, (binder.name, group)),
+            )
             return
         for _, within, value in self.formulas.range(binder.domain, binder.type, path.frame):
-            new = replace(path.fork().bind(binder.name, value), parameters=(*path.parameters, (binder.name, value)))
+            new = replace(
+                path.fork().bind(binder.name, value),
+                parameters=(*path.parameters, (binder.name, value)),
+            )
             yield from new.assume(within(True, new.ground))
 
     def _any_value(self, binder: ir.Binder) -> Value | Lookup:
@@ -114,18 +140,26 @@ class Steps:
             return self.loop_stays(statement, frame, ground, surely=False)
         return self.formulas.holds(stays(statement), frame, True, ground)
 
-    def loop_stays(self, loop: ir.ForEach, frame: Frame, ground: Ground, *, surely: bool) -> z3.BoolRef:
+    def loop_stays(
+        self, loop: ir.ForEach, frame: Frame, ground: Ground, *, surely: bool
+    ) -> z3.BoolRef:
         """The condition that no iteration passes the end of a sort. `surely` is as in `sort_ends.stays`."""
         if not ir.may_leave_scope(loop):
             return TRUE
         binder, known = loop.binder, len(ground.facts)
         turn = self.universe.fresh(self.universe.sort(binder.type), binder.name)
-        each = self._body_stays(loop.body, frame.bind(binder.name, Scalar(binder.type, turn)), ground, surely)
+        each = self._body_stays(
+            loop.body, frame.bind(binder.name, Scalar(binder.type, turn)), ground, surely
+        )
         if any(mentions(fact, turn) for fact in ground.facts[known:]):
-            self.formulas.refuse(loop.body[0], f"a value that must be named for each `{binder.name}`")
+            self.formulas.refuse(
+                loop.body[0], f"a value that must be named for each `{binder.name}`"
+            )
         return forall([turn], each) if mentions(each, turn) else each
 
-    def _body_stays(self, body: tuple[ir.Statement, ...], frame: Frame, ground: Ground, surely: bool) -> z3.BoolRef:
+    def _body_stays(
+        self, body: tuple[ir.Statement, ...], frame: Frame, ground: Ground, surely: bool
+    ) -> z3.BoolRef:
         naming, parts = Naming(self.universe, ground), []
         for statement in body:
             parts.append(self.formulas.exact(stays(statement, surely=surely), frame, naming))
@@ -144,17 +178,32 @@ class Steps:
         """The paths through a statement, whether or not its own expressions pass the end of a sort."""
         match statement:
             case ir.Require(condition=condition, rule=rule):
-                return [path] if rule and rule in self.formulas.without else self._assume(condition, True, path)
+                return (
+                    [path]
+                    if rule and rule in self.formulas.without
+                    else self._assume(condition, True, path)
+                )
             case ir.Let(name=name, value=value):
                 return self._let(name, value, path)
-            case ir.If(condition=ir.Constant(), then=[ir.Store(keys=[_, *_])], otherwise=[]) if _is_harmless(statement):
+            case ir.If(condition=ir.Constant(), then=[ir.Store(keys=[_, *_])], otherwise=[]) if (
+                _is_harmless(statement)
+            ):
                 # Each switch would double the number of paths.
                 return [path.store(self._merged((statement,), path.frame, path.ground))]
             case ir.If(condition=condition, then=then, otherwise=otherwise):
-                applies, fails = self._assume(condition, True, path.fork()), self._assume(condition, False, path.fork())
-                return [self._leave(path, p) for p in (*self.block(then, *applies), *self.block(otherwise, *fails))]
+                applies, fails = (
+                    self._assume(condition, True, path.fork()),
+                    self._assume(condition, False, path.fork()),
+                )
+                return [
+                    self._leave(path, p)
+                    for p in (*self.block(then, *applies), *self.block(otherwise, *fails))
+                ]
             case ir.Perform(procedure=procedure, arguments=arguments):
-                names = {p: self._argument(a, path) for (p, _), a in zip(procedure.parameters, arguments, strict=True)}
+                names = {
+                    p: self._argument(a, path)
+                    for (p, _), a in zip(procedure.parameters, arguments, strict=True)
+                }
                 inner = replace(path, frame=replace(path.frame, names=names))
                 return [self._leave(path, p) for p in self.block(procedure.body, inner)]
             case ir.ForEach(binder=binder, body=body):
@@ -187,7 +236,10 @@ class Steps:
         if value.type == BOOL:
             found = []
             for truth in (True, False):
-                found += [p.bind(name, Scalar(BOOL, z3.BoolVal(truth))) for p in self._assume(value, truth, path.fork())]
+                found += [
+                    p.bind(name, Scalar(BOOL, z3.BoolVal(truth)))
+                    for p in self._assume(value, truth, path.fork())
+                ]
             return found
         return [path.bind(name, self._argument(value, path))]
 
@@ -202,11 +254,18 @@ class Steps:
 
         none, some = path.fork(), path.fork()
         ((variables, within, value),) = formulas.range(binder.domain, binder.type, frame)
-        rejected = fold_or([within(False, None), *passes(frame.bind(binder.name, value), False, None)])
+        rejected = fold_or(
+            [within(False, None), *passes(frame.bind(binder.name, value), False, None)]
+        )
         none.ground.facts.append(z3.ForAll(list(variables), rejected))
         ((chosen,), lies_within, least) = formulas.range(binder.domain, binder.type, frame)[0]
-        some.ground.facts += [lies_within(True, some.ground), *passes(frame.bind(binder.name, least), True, some.ground)]
-        some.ground.facts.append(z3.ForAll(list(variables), fold_or([le(chosen, variables[0]), rejected])))
+        some.ground.facts += [
+            lies_within(True, some.ground),
+            *passes(frame.bind(binder.name, least), True, some.ground),
+        ]
+        some.ground.facts.append(
+            z3.ForAll(list(variables), fold_or([le(chosen, variables[0]), rejected]))
+        )
         return [
             none.bind(name, Optional(type_, TRUE, anything(self.universe, type_.of))),
             some.bind(name, Optional(type_, FALSE, least)),
@@ -214,11 +273,15 @@ class Steps:
 
     # --- Updates
 
-    def stored(self, statement: ir.Store | ir.Insert | ir.Remove, frame: Frame, ground: Ground) -> State:
+    def stored(
+        self, statement: ir.Store | ir.Insert | ir.Remove, frame: Frame, ground: Ground
+    ) -> State:
         """The variable's new value at any keys."""
         formulas, naming = self.formulas, Naming(self.universe, ground)
         if isinstance(statement, ir.Store) and isinstance(statement.value, ir.MapComprehension):
-            return {statement.variable: lambda keys: self._entry_of_map(statement.value, keys, frame)}
+            return {
+                statement.variable: lambda keys: self._entry_of_map(statement.value, keys, frame)
+            }
         keys = tuple(formulas.term(k, frame, naming) for k in statement.keys)
         old = frame.state.get(statement.variable)
         if isinstance(statement, ir.Store):
@@ -228,8 +291,17 @@ class Steps:
             element, held = formulas.value(statement.element, frame, naming), old(keys)
             assert isinstance(held, Members)
             settled = self._settled_parts(element, naming)
-            join = fold_or if isinstance(statement, ir.Insert) else lambda parts: fold_and([parts[0], fold_not(parts[1])])
-            new = Members(held.type, lambda shape, columns: join([held.has(shape, columns), formulas.matches(settled, shape, columns)]))
+            join = (
+                fold_or
+                if isinstance(statement, ir.Insert)
+                else lambda parts: fold_and([parts[0], fold_not(parts[1])])
+            )
+            new = Members(
+                held.type,
+                lambda shape, columns: join(
+                    [held.has(shape, columns), formulas.matches(settled, shape, columns)]
+                ),
+            )
 
         def at(asked: tuple[z3.ExprRef, ...]) -> Value:
             here = fold_and([same(a, k) for a, k in zip(asked, keys, strict=True)])
@@ -243,7 +315,9 @@ class Steps:
             case Optional(type=type_, none=none, value=inner) if not z3.is_true(none):
                 return Optional(type_, none, self._settled_parts(inner, naming))
             case Record(type=record, fields=fields):
-                return Record(record, {n: self._settled_parts(v, naming) for n, v in fields.items()})
+                return Record(
+                    record, {n: self._settled_parts(v, naming) for n, v in fields.items()}
+                )
             case _:
                 return self._settled(value, naming)
 
@@ -256,7 +330,9 @@ class Steps:
         naming = Naming(self.universe, None)
         found = self.formulas.value(expr.value, inner, naming)
         if naming.open:
-            self.formulas.refuse(expr, f"a value that must be named for each {expr.binders[0].type}")
+            self.formulas.refuse(
+                expr, f"a value that must be named for each {expr.binders[0].type}"
+            )
         return found
 
     def _for_each(self, binder: ir.Binder, body: tuple[ir.Statement, ...], path: Path) -> Path:
@@ -283,7 +359,10 @@ class Steps:
             if not isinstance(item, ir.Read):
                 found[item.variable] = found.get(item.variable, own) & own
                 if not found[item.variable]:
-                    self.formulas.refuse(item, f"a `for` that changes `{item.variable}`, but not with `{name}` at one position of the key,")
+                    self.formulas.refuse(
+                        item,
+                        f"a `for` that changes `{item.variable}`, but not with `{name}` at one position of the key,",
+                    )
         return {variable: min(positions) for variable, positions in found.items()}
 
     def _merged(self, body: tuple[ir.Statement, ...], frame: Frame, ground: Ground) -> State:
@@ -293,13 +372,20 @@ class Steps:
                 case ir.If(condition=condition, then=then, otherwise=otherwise):
                     test = self.formulas.exact(condition, frame, Naming(self.universe, ground))
                     a, b = self._merged(then, frame, ground), self._merged(otherwise, frame, ground)
-                    changed = {v for v in a if a[v] is not frame.state[v] or b[v] is not frame.state[v]}
+                    changed = {
+                        v for v in a if a[v] is not frame.state[v] or b[v] is not frame.state[v]
+                    }
                     joined = {v: _join(test, a, b, v) for v in changed}
                     frame = frame.store(joined)
                 case ir.Store() | ir.Insert() | ir.Remove():
                     frame = frame.store(self.stored(statement, frame, ground))
                 case ir.Perform(procedure=procedure, arguments=arguments):
-                    frame = replace(frame, state=self._merged(procedure.body, frame.enter(procedure, arguments), ground))
+                    frame = replace(
+                        frame,
+                        state=self._merged(
+                            procedure.body, frame.enter(procedure, arguments), ground
+                        ),
+                    )
                 case _:
                     self.formulas.refuse(statement, f"`{type(statement).__name__}` within a `for`")
         return frame.state
@@ -309,5 +395,7 @@ def _is_harmless(statement: ir.Statement) -> bool:
     return not ir.may_lack_value(statement) and not ir.may_leave_scope(statement)
 
 
-def _join(test: z3.BoolRef, a: State, b: State, variable: str) -> Callable[[tuple[z3.ExprRef, ...]], Value]:
+def _join(
+    test: z3.BoolRef, a: State, b: State, variable: str
+) -> Callable[[tuple[z3.ExprRef, ...]], Value]:
     return lambda keys: choose(test, a[variable](keys), b[variable](keys))

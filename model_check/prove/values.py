@@ -12,7 +12,20 @@ from typing import TypeAlias
 
 import z3
 
-from model_check.prove.sorts import FALSE, TRUE, Universe, fold_and, fold_if, fold_not, forall, is_interned, le, lt, same, subterms
+from model_check.prove.sorts import (
+    FALSE,
+    TRUE,
+    Universe,
+    fold_and,
+    fold_if,
+    fold_not,
+    forall,
+    is_interned,
+    le,
+    lt,
+    same,
+    subterms,
+)
 from spec.language import SpecError
 from spec.language.types import (
     BoolType,
@@ -112,15 +125,25 @@ def shapes(type_: Type) -> list[tuple[Shape, tuple[SortType, ...]]]:
                 found = [((*a, *c), (*b, *d)) for a, b in found for c, d in shapes(field)]
             return found
         case _:
-            raise SpecError(f"a {type_} within a set has no unbounded form; make it a field of a record, without an Option")
+            raise SpecError(
+                f"a {type_} within a set has no unbounded form; make it a field of a record, without an Option"
+            )
 
 
-def rebuild(universe: Universe, type_: Type, shape: Sequence[bool | int], columns: Sequence[z3.ExprRef]) -> Value:
+def rebuild(
+    universe: Universe, type_: Type, shape: Sequence[bool | int], columns: Sequence[z3.ExprRef]
+) -> Value:
     """The value with this shape and these columns: the inverse of flattening."""
-    return Scalar(type_, columns[0]) if is_interned(type_) else _rebuild(universe, type_, list(shape), list(columns))
+    return (
+        Scalar(type_, columns[0])
+        if is_interned(type_)
+        else _rebuild(universe, type_, list(shape), list(columns))
+    )
 
 
-def _rebuild(universe: Universe, type_: Type, finite: list[bool | int], columns: list[z3.ExprRef]) -> Value:
+def _rebuild(
+    universe: Universe, type_: Type, finite: list[bool | int], columns: list[z3.ExprRef]
+) -> Value:
     match type_:
         case SortType():
             return Scalar(type_, columns.pop(0))
@@ -133,7 +156,9 @@ def _rebuild(universe: Universe, type_: Type, finite: list[bool | int], columns:
                 return Optional(type_, TRUE, anything(universe, of))
             return Optional(type_, FALSE, _rebuild(universe, of, finite, columns))
         case RecordType(fields=fields):
-            return Record(type_, {name: _rebuild(universe, field, finite, columns) for name, field in fields})
+            return Record(
+                type_, {name: _rebuild(universe, field, finite, columns) for name, field in fields}
+            )
         case _:
             raise AssertionError(type_)
 
@@ -148,7 +173,9 @@ def anything(universe: Universe, type_: Type) -> Value:
         case SetType():
             return Members(type_, lambda _, __: FALSE)
         case SeqType(index=index, of=of) | WindowType(index=index, of=of):
-            return Entries(type_, universe.zero(index), universe.zero(index), lambda _: anything(universe, of))
+            return Entries(
+                type_, universe.zero(index), universe.zero(index), lambda _: anything(universe, of)
+            )
         case _:
             return Scalar(type_, z3.Const(f"any_{type_}", universe.sort(type_)))
 
@@ -180,11 +207,26 @@ def choose(condition: z3.BoolRef, then: Value, otherwise: Value) -> Value:
                 fold_if(condition, a.exists, b.exists),
             )
         case Optional(type=type_), Optional():
-            return Optional(type_, fold_if(condition, then.none, otherwise.none), choose(condition, then.value, otherwise.value))
+            return Optional(
+                type_,
+                fold_if(condition, then.none, otherwise.none),
+                choose(condition, then.value, otherwise.value),
+            )
         case Record(type=type_), Record():
-            return Record(type_, {name: choose(condition, then.fields[name], otherwise.fields[name]) for name in then.fields})
+            return Record(
+                type_,
+                {
+                    name: choose(condition, then.fields[name], otherwise.fields[name])
+                    for name in then.fields
+                },
+            )
         case Members(type=type_), Members():
-            return Members(type_, lambda shape, columns: fold_if(condition, then.has(shape, columns), otherwise.has(shape, columns)))
+            return Members(
+                type_,
+                lambda shape, columns: fold_if(
+                    condition, then.has(shape, columns), otherwise.has(shape, columns)
+                ),
+            )
         case Entries(type=type_), Entries():
             return Entries(
                 type_,
@@ -212,15 +254,25 @@ def replace(value: Value, old: z3.ExprRef, new: z3.ExprRef) -> Value:
         case Scalar(type=type_, term=term):
             return Scalar(type_, put(term))
         case Related(type=type_, sort=sort, holds=holds, above=above, exists=exists):
-            return Related(type_, sort, lambda x: put(holds(outside(x))), lambda x: put(above(outside(x))), put(exists))
+            return Related(
+                type_,
+                sort,
+                lambda x: put(holds(outside(x))),
+                lambda x: put(above(outside(x))),
+                put(exists),
+            )
         case Optional(type=type_, none=none, value=inner):
             return Optional(type_, put(none), replace(inner, old, new))
         case Record(type=type_, fields=fields):
             return Record(type_, {name: replace(field, old, new) for name, field in fields.items()})
         case Members(type=type_, has=has):
-            return Members(type_, lambda shape, columns: put(has(shape, tuple(map(outside, columns)))))
+            return Members(
+                type_, lambda shape, columns: put(has(shape, tuple(map(outside, columns))))
+            )
         case Entries(type=type_, after=after, last=last, at=at):
-            return Entries(type_, put(after), put(last), lambda i: replace(at(outside(i)), old, new))
+            return Entries(
+                type_, put(after), put(last), lambda i: replace(at(outside(i)), old, new)
+            )
     raise AssertionError(value)
 
 
@@ -250,11 +302,27 @@ class Signature:
         self.totality: dict[str, z3.BoolRef] = {}
         self._declared: dict[str, z3.FuncDeclRef] = {}
 
-    def _declare(self, name: str, keys: tuple[z3.SortRef, ...], result: z3.SortRef) -> z3.FuncDeclRef:
-        is_taken = name in (f"{result.name()}_0", f"any_{result.name()}", f"probe_{result.name()}", *(f"le_{key.name()}" for key in keys))
-        return self._declared.setdefault(name, z3.Function(f"{name}!" if is_taken else name, *keys, result))
+    def _declare(
+        self, name: str, keys: tuple[z3.SortRef, ...], result: z3.SortRef
+    ) -> z3.FuncDeclRef:
+        is_taken = name in (
+            f"{result.name()}_0",
+            f"any_{result.name()}",
+            f"probe_{result.name()}",
+            *(f"le_{key.name()}" for key in keys),
+        )
+        return self._declared.setdefault(
+            name, z3.Function(f"{name}!" if is_taken else name, *keys, result)
+        )
 
-    def value(self, name: str, type_: Type, keys: tuple[z3.ExprRef, ...], heights: tuple[int, ...], exists: Presence = _always) -> Value:
+    def value(
+        self,
+        name: str,
+        type_: Type,
+        keys: tuple[z3.ExprRef, ...],
+        heights: tuple[int, ...],
+        exists: Presence = _always,
+    ) -> Value:
         """The value of a variable or field at its keys, where it exists. `heights` are the keys' positions in the order of sorts."""
         universe, sorts = self.universe, tuple(k.sort() for k in keys)
         match type_:
@@ -263,69 +331,128 @@ class Signature:
                 if name not in self.totality:
                     self._exists(name, type_, keys, exists)
                 above = self._declared.get(f"{name}.above", relation)
-                return Related(type_, universe.sort(type_), lambda x: relation(*keys, x), lambda x: above(*keys, x), exists(keys))
+                return Related(
+                    type_,
+                    universe.sort(type_),
+                    lambda x: relation(*keys, x),
+                    lambda x: above(*keys, x),
+                    exists(keys),
+                )
             case OptionType(of=of):
                 none = self._declare(f"{name}.none", sorts, z3.BoolSort())
-                content = self.value(f"{name}.value", of, keys, heights, lambda k: fold_and([exists(k), fold_not(none(*k))]))
+                content = self.value(
+                    f"{name}.value",
+                    of,
+                    keys,
+                    heights,
+                    lambda k: fold_and([exists(k), fold_not(none(*k))]),
+                )
                 return Optional(type_, none(*keys), content)
             case RecordType(fields=fields) if not is_interned(type_):
-                return Record(type_, {n: self.value(f"{name}.{n}", t, keys, heights, exists) for n, t in fields})
+                return Record(
+                    type_,
+                    {n: self.value(f"{name}.{n}", t, keys, heights, exists) for n, t in fields},
+                )
             case SetType():
-                return Members(type_, lambda shape, columns: self._member(name, keys, shape, columns))
+                return Members(
+                    type_, lambda shape, columns: self._member(name, keys, shape, columns)
+                )
             case SeqType(index=index, of=of) | WindowType(index=index, of=of):
                 return self._entries(name, type_, index, of, keys, heights)
         return Scalar(type_, self._declare(name, sorts, universe.sort(type_))(*keys))
 
-    def _relation(self, name: str, sorts: tuple[z3.SortRef, ...], type_: SortType) -> z3.FuncDeclRef:
+    def _relation(
+        self, name: str, sorts: tuple[z3.SortRef, ...], type_: SortType
+    ) -> z3.FuncDeclRef:
         """The relation for a value that no function represents. An ordered sort has a second relation for the elements below the value."""
         if name not in self._declared:
             of = self.universe.sort(type_)
             relation = self._declare(name, (*sorts, of), z3.BoolSort())
             keys = [z3.Const(f"k{i}", s) for i, s in enumerate(sorts)]
             x, y = z3.Const("x", of), z3.Const("y", of)
-            self.axioms.append(z3.ForAll([*keys, x, y], z3.Implies(z3.And(relation(*keys, x), relation(*keys, y)), x == y)))
+            self.axioms.append(
+                z3.ForAll(
+                    [*keys, x, y],
+                    z3.Implies(z3.And(relation(*keys, x), relation(*keys, y)), x == y),
+                )
+            )
             if type_.ordered:
                 above = self._declare(f"{name}.above", (*sorts, of), z3.BoolSort())
                 self.axioms += [
-                    z3.ForAll([*keys, x, y], z3.Implies(relation(*keys, x), above(*keys, y) == lt(y, x))),
-                    z3.ForAll([*keys, x, y], z3.Implies(z3.And(above(*keys, x), le(y, x)), above(*keys, y))),
+                    z3.ForAll(
+                        [*keys, x, y], z3.Implies(relation(*keys, x), above(*keys, y) == lt(y, x))
+                    ),
+                    z3.ForAll(
+                        [*keys, x, y],
+                        z3.Implies(z3.And(above(*keys, x), le(y, x)), above(*keys, y)),
+                    ),
                 ]
         return self._declared[name]
 
-    def _exists(self, name: str, type_: SortType, keys: tuple[z3.ExprRef, ...], exists: Presence) -> None:
+    def _exists(
+        self, name: str, type_: SortType, keys: tuple[z3.ExprRef, ...], exists: Presence
+    ) -> None:
         """Record the formula that the value exists wherever it should."""
         variables = tuple(z3.Const(f"k{i}", k.sort()) for i, k in enumerate(keys))
         x = z3.Const("x", self.universe.sort(type_))
-        self.totality[name] = z3.ForAll(list(variables), z3.Implies(exists(variables), z3.Exists([x], self._declared[name](*variables, x))))
+        self.totality[name] = z3.ForAll(
+            list(variables),
+            z3.Implies(exists(variables), z3.Exists([x], self._declared[name](*variables, x))),
+        )
 
-    def _member(self, name: str, keys: tuple[z3.ExprRef, ...], shape: Shape, columns: tuple[z3.ExprRef, ...]) -> z3.BoolRef:
+    def _member(
+        self, name: str, keys: tuple[z3.ExprRef, ...], shape: Shape, columns: tuple[z3.ExprRef, ...]
+    ) -> z3.BoolRef:
         suffix = "".join(f"#{int(part)}" for part in shape)
         sorts = tuple(k.sort() for k in (*keys, *columns))
         return self._declare(f"{name}{suffix}", sorts, z3.BoolSort())(*keys, *columns)
 
-    def _entries(self, name: str, type_: SeqType | WindowType, index: SortType, of: Type, keys: tuple[z3.ExprRef, ...], heights: tuple[int, ...]) -> Entries:
+    def _entries(
+        self,
+        name: str,
+        type_: SeqType | WindowType,
+        index: SortType,
+        of: Type,
+        keys: tuple[z3.ExprRef, ...],
+        heights: tuple[int, ...],
+    ) -> Entries:
         universe = self.universe
         sorts, positions = tuple(k.sort() for k in keys), universe.sort(index)
         if keys and universe.height(index) >= min(heights):
-            raise SpecError(f"{universe.protocol.name}: `order` must name {index} after the sorts of the keys of `{name}`, whose entries are sequences")
+            raise SpecError(
+                f"{universe.protocol.name}: `order` must name {index} after the sorts of the keys of `{name}`, whose entries are sequences"
+            )
         last = self._declare(f"{name}.last", sorts, positions)
         if isinstance(type_, WindowType) and f"{name}.after" not in self._declared:
             bound = [z3.Const(f"k{i}", s) for i, s in enumerate(sorts)]
-            self.axioms.append(forall(bound, le(self._declare(f"{name}.after", sorts, positions)(*bound), last(*bound))))
+            self.axioms.append(
+                forall(
+                    bound,
+                    le(self._declare(f"{name}.after", sorts, positions)(*bound), last(*bound)),
+                )
+            )
 
         def after(*owner: z3.ExprRef) -> z3.ExprRef:
-            return self._declared[f"{name}.after"](*owner) if isinstance(type_, WindowType) else universe.zero(index)
+            return (
+                self._declared[f"{name}.after"](*owner)
+                if isinstance(type_, WindowType)
+                else universe.zero(index)
+            )
 
         def present(k: tuple[z3.ExprRef, ...]) -> z3.BoolRef:
             *owner, i = k
             return fold_and([lt(after(*owner), i), le(i, last(*owner))])
 
         def at(i: z3.ExprRef) -> Value:
-            return self.value(f"{name}.entry", of, (*keys, i), (*heights, universe.height(index)), present)
+            return self.value(
+                f"{name}.entry", of, (*keys, i), (*heights, universe.height(index)), present
+            )
 
         return Entries(type_, after(*keys), last(*keys), at)
 
     def record(self, type_: RecordType, term: z3.ExprRef) -> Record:
         """The fields of an interned record."""
         height = (self.universe.height(type_),)
-        return Record(type_, {n: self.value(f"{type_.name}.{n}", t, (term,), height) for n, t in type_.fields})
+        return Record(
+            type_, {n: self.value(f"{type_.name}.{n}", t, (term,), height) for n, t in type_.fields}
+        )

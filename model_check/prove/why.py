@@ -121,7 +121,9 @@ def _discharge(needs: Needs, prover: Prover, name: str) -> list[Obligation]:
             continue
         if hint is None:
             paths = zip(prover.encoding.queries(obligation), found.support, strict=True)
-            cores = (prover.core(query, path, 1.0) if len(path) > 1 else path for query, path in paths)
+            cores = (
+                prover.core(query, path, 1.0) if len(path) > 1 else path for query, path in paths
+            )
             found = replace(found, support=tuple(cores))
         needs.outcomes[obligation] = found
     return still_open

@@ -73,7 +73,9 @@ class StepSearch:
         if answer.verdict != "sat":
             return None
         if plain:
-            others = [p.name for p in self.cluster.ir.of_kind("invariant") if p.name not in question.lost]
+            others = [
+                p.name for p in self.cluster.ir.of_kind("invariant") if p.name not in question.lost
+            ]
             answer = self._prefer(solver, answer, [self._is(name, True) for name in others])
             answer = self._prefer(solver, answer, self._as_at_the_start())
         return self._confirmed(question, assumed, answer)
@@ -138,7 +140,9 @@ class StepSearch:
         for mapping in self.cluster.ir.refinements:
             if mapping.name == goal:
                 abstract = RefinementMapping(self.cluster, goal).abstract
-                unmatched = Abstraction(self.encoder, abstract, mapping).unmatched(self.before, move.after)
+                unmatched = Abstraction(self.encoder, abstract, mapping).unmatched(
+                    self.before, move.after
+                )
                 return self.circuit.both(-move.undefined, unmatched)
         return FALSE
 
@@ -159,7 +163,9 @@ class StepSearch:
     def _as_at_the_start(self) -> list[Literal]:
         """For each part of the first state, the condition that it has its initial value."""
         initial = self.encoder.domains.state(self.cluster.initial_states()[0])
-        return [x for name, value in self.before.items() for x in self._unchanged(value, initial[name])]
+        return [
+            x for name, value in self.before.items() for x in self._unchanged(value, initial[name])
+        ]
 
     def _unchanged(self, value: Value, initial: Value) -> Iterator[Literal]:
         match value, initial:
@@ -168,7 +174,9 @@ class StepSearch:
                     yield from self._unchanged(entry, first)
             case Mask() | Slots(), _:
                 for there, member in self.encoder.algebra.members(value):
-                    yield self.circuit.any_of((-there, self.encoder.algebra.contains(initial, member)))
+                    yield self.circuit.any_of(
+                        (-there, self.encoder.algebra.contains(initial, member))
+                    )
             case _:
                 yield self.encoder.algebra.equal(value, initial)
 
@@ -179,5 +187,7 @@ class StepSearch:
         found = confirm(self.cluster, question, assumed, state, step)
         if found is None:
             what = f"{action}/{question.obligation.lemma}"
-            raise EngineError(f"internal error: CPython does not confirm that {what} fails; please report it")
+            raise EngineError(
+                f"internal error: CPython does not confirm that {what} fails; please report it"
+            )
         return found

@@ -62,7 +62,9 @@ class Confirmed:
     def as_data(self) -> WrongStep:
         """The form for the file."""
         initial = self.cluster.initial_states()[0]
-        changed = [(name, value) for name, value in self.states[0].items() if value != initial[name]]
+        changed = [
+            (name, value) for name, value in self.states[0].items() if value != initial[name]
+        ]
         arguments = [argument for step in self.steps for argument in step.arguments]
         return WrongStep(
             self.question,
@@ -108,11 +110,15 @@ def confirm(
     for name in question.lost:
         if name not in invariants or truth(cluster, invariants[name], (state,)) is not False:
             return None
-    if not all(truth(cluster, invariants[name], (state,)) for name in assumed if name in invariants):
+    if not all(
+        truth(cluster, invariants[name], (state,)) for name in assumed if name in invariants
+    ):
         return None
     goal = question.obligation.lemma
     if step is None:
-        return Confirmed(question, cluster, (state,), ()) if _fails(cluster, goal, (state,)) else None
+        return (
+            Confirmed(question, cluster, (state,), ()) if _fails(cluster, goal, (state,)) else None
+        )
     try:
         if step not in cluster.choices(cluster.ir.action(step.action), state):
             return None
@@ -163,7 +169,9 @@ def own_steps(protocol: type[Protocol]) -> list[WrongStep] | None:
         return None
     try:
         found = json.loads(path.read_text(encoding="utf-8"))
-        return list(map(_decoded, found["steps"])) if found["protocol"] == protocol.ir.name else None
+        return (
+            list(map(_decoded, found["steps"])) if found["protocol"] == protocol.ir.name else None
+        )
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise IonianError(
             f"{path} is not a file of steps ({type(error).__name__}: {error}); "

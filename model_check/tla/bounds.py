@@ -26,35 +26,57 @@ def stays(translate: Translator, node: ir.Expr) -> Piece:
     match node:
         case ir.Neighbour(of=of, by=1):
             assert isinstance(of.type, SortType)
-            return tla.conjunction(stays(translate, of), tla.infix("<", tla.RELATION, translate(of), greatest(of.type)))
+            return tla.conjunction(
+                stays(translate, of), tla.infix("<", tla.RELATION, translate(of), greatest(of.type))
+            )
         case ir.Shift(of=of, by=by) if ir.may_pass_end(node, "+"):
             assert isinstance(of.type, SortType)
             within = tla.infix("<=", tla.RELATION, translate(node), greatest(of.type))
             return tla.conjunction(stays(translate, of), stays(translate, by), within)
         case ir.Append(sequence=sequence, entry=entry):
             assert isinstance(sequence.type, SeqType)
-            room = tla.infix("<", tla.RELATION, tla.application("Len", [translate(sequence)]), atom(f"Max{sequence.type.index.name}"))
+            room = tla.infix(
+                "<",
+                tla.RELATION,
+                tla.application("Len", [translate(sequence)]),
+                atom(f"Max{sequence.type.index.name}"),
+            )
             return tla.conjunction(stays(translate, sequence), stays(translate, entry), room)
         case ir.Concat(left=left, right=right):
             assert isinstance(left.type, SeqType)
-            length = tla.infix("+", tla.PLUS, *(tla.application("Len", [translate(part)]) for part in (left, right)))
+            length = tla.infix(
+                "+",
+                tla.PLUS,
+                *(tla.application("Len", [translate(part)]) for part in (left, right)),
+            )
             room = tla.infix("<=", tla.RELATION, length, atom(f"Max{left.type.index.name}"))
             return tla.conjunction(stays(translate, left), stays(translate, right), room)
         case ir.Junction(operator=operator, operands=operands):
             return _junction(translate, operator, operands)
         case ir.Conditional(condition=condition, then=then, otherwise=otherwise):
-            chosen = tla.conditional(translate(condition), stays(translate, then), stays(translate, otherwise))
+            chosen = tla.conditional(
+                translate(condition), stays(translate, then), stays(translate, otherwise)
+            )
             return tla.conjunction(stays(translate, condition), chosen)
         case ir.LetIn(name=name, value=value, body=body):
             first = stays(translate, value)
             with translate.scope():
                 given = translate(value)
                 bound = translate.bind(name)
-                return tla.conjunction(first, translate.local([(bound, given)], stays(translate, body), BOOL))
-        case ir.SetComprehension(element=body) | ir.MapComprehension(value=body) | ir.Total(body=body) | ir.ExtremumOver(body=body):
+                return tla.conjunction(
+                    first, translate.local([(bound, given)], stays(translate, body), BOOL)
+                )
+        case (
+            ir.SetComprehension(element=body)
+            | ir.MapComprehension(value=body)
+            | ir.Total(body=body)
+            | ir.ExtremumOver(body=body)
+        ):
             binder, *others = node.binders
             parts = (*binder.filters, replace(node, binders=tuple(others)) if others else body)
-            each = translate.quantify("\\A", (replace(binder, filters=()),), lambda: _junction(translate, "and", parts))
+            each = translate.quantify(
+                "\\A", (replace(binder, filters=()),), lambda: _junction(translate, "and", parts)
+            )
             return tla.conjunction(_parts(translate, binder.domain), each)
         case ir.Call(helper=helper, arguments=arguments):
             return _call(translate, helper, arguments)
@@ -62,14 +84,22 @@ def stays(translate: Translator, node: ir.Expr) -> Piece:
             # CPython stops at the first element that decides the result, or that leaves the scope.
             binder, _ = _sought(node)
             name, domain, within, decides = candidates(translate, node)
-            last = tla.application(translate.operators.library("FirstOf"), [tla.set_of(tla.bound(name, domain), tla.implies(within, decides))])
-            return tla.conjunction(_parts(translate, binder.domain), tla.quantified("\\A", [tla.bound(name, last)], within))
+            last = tla.application(
+                translate.operators.library("FirstOf"),
+                [tla.set_of(tla.bound(name, domain), tla.implies(within, decides))],
+            )
+            return tla.conjunction(
+                _parts(translate, binder.domain),
+                tla.quantified("\\A", [tla.bound(name, last)], within),
+            )
         case _:
             return _parts(translate, node)
 
 
 def _parts(translate: Translator, node: ir.Expr | ir.Domain) -> Piece:
-    return tla.conjunction(*(stays(translate, c) for c in ir.children(node) if isinstance(c, ir.Expr)))
+    return tla.conjunction(
+        *(stays(translate, c) for c in ir.children(node) if isinstance(c, ir.Expr))
+    )
 
 
 def _junction(translate: Translator, operator: str, operands: tuple[ir.Expr, ...]) -> Piece:
@@ -77,17 +107,28 @@ def _junction(translate: Translator, operator: str, operands: tuple[ir.Expr, ...
     for operand in reversed(operands):
         if rest != tla.TRUE:
             value = translate(operand)
-            rest = tla.implies(value, rest) if operator == "and" else tla.junction("\\/", [value, rest])
+            rest = (
+                tla.implies(value, rest)
+                if operator == "and"
+                else tla.junction("\\/", [value, rest])
+            )
         rest = tla.conjunction(stays(translate, operand), rest)
     return rest
 
 
-def candidates(translate: Translator, node: ir.Quantifier | ir.First) -> tuple[str, Piece, Piece, Piece]:
+def candidates(
+    translate: Translator, node: ir.Quantifier | ir.First
+) -> tuple[str, Piece, Piece, Piece]:
     """Of the first binder of `all`, `any` or `first`: its name, its domain, whether an element stays within the scope, and whether it decides."""
     binder, tests = _sought(node)
     with translate.scope():
         domain = translate.domain(binder.domain)
-        return translate.bind(binder.name), domain, _junction(translate, "and", tests), tla.conjunction(*map(translate, tests))
+        return (
+            translate.bind(binder.name),
+            domain,
+            _junction(translate, "and", tests),
+            tla.conjunction(*map(translate, tests)),
+        )
 
 
 def _sought(node: ir.Quantifier | ir.First) -> tuple[ir.Binder, tuple[ir.Expr, ...]]:
@@ -96,7 +137,10 @@ def _sought(node: ir.Quantifier | ir.First) -> tuple[ir.Binder, tuple[ir.Expr, .
         return node.binder, node.binder.filters
     binder, *others = node.binders
     inner = replace(node, binders=tuple(others)) if others else node.body
-    return binder, (*binder.filters, inner if node.operator == "any" else ir.Not(type=BOOL, operand=inner))
+    return binder, (
+        *binder.filters,
+        inner if node.operator == "any" else ir.Not(type=BOOL, operand=inner),
+    )
 
 
 def _call(translate: Translator, helper: ir.Helper, arguments: tuple[ir.Expr, ...]) -> Piece:
@@ -104,6 +148,12 @@ def _call(translate: Translator, helper: ir.Helper, arguments: tuple[ir.Expr, ..
     if not ir.may_leave_scope(helper.body):
         return before
     given = tuple(map(translate, arguments))
-    if not all(translate.variables.untouched(r.variable) for r in ir.walk(helper.body) if isinstance(r, ir.Read)):
-        return tla.conjunction(before, translate.inline(helper, given, translate.variables, in_scope=True))
+    if not all(
+        translate.variables.untouched(r.variable)
+        for r in ir.walk(helper.body)
+        if isinstance(r, ir.Read)
+    ):
+        return tla.conjunction(
+            before, translate.inline(helper, given, translate.variables, in_scope=True)
+        )
     return tla.conjunction(before, tla.application(translate.operators.in_scope(helper), given))

@@ -14,7 +14,9 @@ from spec.quorums import symmetric
 _LINE = 100
 
 
-def export(protocol: Protocol, symmetry: bool = False, mapping: ir.Refinement | None = None) -> tuple[str, str]:
+def export(
+    protocol: Protocol, symmetry: bool = False, mapping: ir.Refinement | None = None
+) -> tuple[str, str]:
     """The text of the module and of the configuration, for `<name>.tla` and `<name>.cfg`.
 
     With `symmetry`, TLC counts states up to permutations of the elements of unordered sorts. With a refinement mapping, TLC checks that every
@@ -38,7 +40,9 @@ def abstract_module(abstract: Protocol) -> str:
     return _module(Module(abstract), False, [])
 
 
-def _module(module: Module, symmetry: bool, refinement: list[str], ignored: tuple[str, ...] = ()) -> str:
+def _module(
+    module: Module, symmetry: bool, refinement: list[str], ignored: tuple[str, ...] = ()
+) -> str:
     protocol = module.ir
     init = module.init()
     actions = [module.action(a) for a in protocol.actions]
@@ -46,17 +50,34 @@ def _module(module: Module, symmetry: bool, refinement: list[str], ignored: tupl
     following = module.next()
     # These parts come last, because only now is it known what they must define.
     opening = [module.library_text(), module.constants(), module.values(), module.variables()]
-    parts = [_header(module, ignored), *("\n".join(section).strip() for section in opening if section)]
+    parts = [
+        _header(module, ignored),
+        *("\n".join(section).strip() for section in opening if section),
+    ]
     if module.helpers:
         parts += [_rule("Helpers"), *module.helpers]
-    parts += [_rule("Behaviours"), init, *actions, *following, "Spec == Init /\\ [][Next]_vars", *module.fairness()]
+    parts += [
+        _rule("Behaviours"),
+        init,
+        *actions,
+        *following,
+        "Spec == Init /\\ [][Next]_vars",
+        *module.fairness(),
+    ]
     for kind, title in _KINDS.items():
         found = [properties[p.name] for p in protocol.of_kind(kind)]
         parts += [_rule(title), *found] if found else []
-    parts += [_rule("Refinement: every behaviour is one of the abstract protocol's"), *refinement] if refinement else []
+    parts += (
+        [_rule("Refinement: every behaviour is one of the abstract protocol's"), *refinement]
+        if refinement
+        else []
+    )
     sorts = permuted(module) if symmetry else []
     if sorts:
-        parts += [_rule("Symmetry"), "Symmetry == " + " \\cup ".join(f"Permutations({s.name})" for s in sorts)]
+        parts += [
+            _rule("Symmetry"),
+            "Symmetry == " + " \\cup ".join(f"Permutations({s.name})" for s in sorts),
+        ]
     return "\n\n".join(parts) + f"\n\n{'=' * _LINE}\n"
 
 
@@ -75,10 +96,19 @@ def _header(module: Module, ignored: tuple[str, ...]) -> str:
     side = "-" * ((_LINE - len(title)) // 2)
     scope = ", ".join(f"{name}={size}" for name, size in protocol.scope.sizes.items())
     lines = [f"{side}{title}{side}", *block(prose(found.doc)), "\\*"]
-    lines.append(f"\\* Written by `ionian export tla` from the executable specification; the configuration has the scope {scope}.")
+    lines.append(
+        f"\\* Written by `ionian export tla` from the executable specification; the configuration has the scope {scope}."
+    )
     lines.append("\\* An action that would leave the scope is not enabled.")
-    lines += [f"\\* No property reads the history variable {name}. It is left out, so it ends no run at the edge of the scope." for name in ignored]
-    lines += [f'\\* The rule "{name}" is removed.' for rule, name in found.rules if rule in protocol.without]
+    lines += [
+        f"\\* No property reads the history variable {name}. It is left out, so it ends no run at the edge of the scope."
+        for name in ignored
+    ]
+    lines += [
+        f'\\* The rule "{name}" is removed.'
+        for rule, name in found.rules
+        if rule in protocol.without
+    ]
     return "\n".join([*lines, "", "EXTENDS Integers, Sequences, FiniteSets, TLC"])
 
 
@@ -90,8 +120,14 @@ def elements_of(module: Module) -> dict[str, list[str]]:
     """The model values of each unordered sort: n1, n2, ... If the initials of two sorts are equal, the whole name is used."""
     sorts = [s for s in module.sorts if not s.ordered]
     initials = [s.name[0].lower() for s in sorts]
-    stems = {s.name: i if initials.count(i) == 1 else s.name.lower() for s, i in zip(sorts, initials, strict=True)}
-    return {s.name: [f"{stems[s.name]}{n + 1}" for n in range(module.protocol.context.sizes[s.cls])] for s in sorts}
+    stems = {
+        s.name: i if initials.count(i) == 1 else s.name.lower()
+        for s, i in zip(sorts, initials, strict=True)
+    }
+    return {
+        s.name: [f"{stems[s.name]}{n + 1}" for n in range(module.protocol.context.sizes[s.cls])]
+        for s in sorts
+    }
 
 
 def permuted(module: Module) -> list[SortType]:
@@ -111,18 +147,33 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
             lines.append(f"    Max{sort.name} = {number}")
         else:
             lines.append(f"    {sort.name} = {{{', '.join(elements[sort.name])}}}")
-    for sort in (s for s in module.sorts if s.name in module.quorum_sorts and not module.by_majority(s)):
+    for sort in (
+        s for s in module.sorts if s.name in module.quorum_sorts and not module.by_majority(s)
+    ):
         members = elements[sort.name]
-        quorums = ["{" + ", ".join(members[i] for i in sorted(q)) + "}" for q in context.quorums[sort.cls](len(members))]
+        quorums = [
+            "{" + ", ".join(members[i] for i in sorted(q)) + "}"
+            for q in context.quorums[sort.cls](len(members))
+        ]
         lines.append(f"    {module.quorum(sort)} = {{{', '.join(quorums)}}}")
     lines += [f"    {name} = {context.constants[name]}" for name, _ in module.ir.constants]
     lines += ["    None = None"] if module.has_none else []
     # Symmetry would merge loops, so TLC must not check temporal properties with it.
     endless = [] if symmetry else [p.name for kind in ir.TEMPORAL for p in module.ir.of_kind(kind)]
     fair = endless and Fairness(module.protocol).entries
-    lines = [f"SPECIFICATION {'FairSpec' if fair else 'Spec'}", *(["", "CONSTANTS", *lines] if lines else [])]
-    lines += ["", "INVARIANT TypeOK", *(f"INVARIANT {p.name}" for p in module.ir.of_kind("invariant"))]
-    lines += [f"PROPERTY {name}" for name in (*(p.name for p in module.ir.of_kind("action_property")), *endless, *refined)]
+    lines = [
+        f"SPECIFICATION {'FairSpec' if fair else 'Spec'}",
+        *(["", "CONSTANTS", *lines] if lines else []),
+    ]
+    lines += [
+        "",
+        "INVARIANT TypeOK",
+        *(f"INVARIANT {p.name}" for p in module.ir.of_kind("invariant")),
+    ]
+    lines += [
+        f"PROPERTY {name}"
+        for name in (*(p.name for p in module.ir.of_kind("action_property")), *endless, *refined)
+    ]
     lines += ["", "SYMMETRY Symmetry"] if symmetry and permuted(module) else []
     return "\n".join([*lines, *_optional(module.ir)]) + "\n"
 
@@ -130,5 +181,8 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
 def _optional(protocol: ir.ProtocolIR) -> list[str]:
     """Commented lines that a user can activate: constraints, and witnesses as properties that TLC should find violated."""
     lines = [f"\\* CONSTRAINT {c.name}" for c in protocol.of_kind("constraint")]
-    lines += [f"\\* {'PROPERTY' if w.on_step else 'INVARIANT'} no_{w.name}" for w in protocol.of_kind("witness")]
+    lines += [
+        f"\\* {'PROPERTY' if w.on_step else 'INVARIANT'} no_{w.name}"
+        for w in protocol.of_kind("witness")
+    ]
     return ["", *lines] if lines else []

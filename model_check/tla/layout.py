@@ -12,7 +12,19 @@ from dataclasses import dataclass
 WIDTH = 92
 """The greatest length of a line in characters, without the indentation around the piece. Longer lines are broken."""
 
-ATOM, POSTFIX, TIMES, PLUS, RANGE, SETS, RELATION, NOT, JUNCTION, IMPLIES, OPEN = 20, 17, 13, 10, 9, 8, 5, 4, 3, 1, 0
+ATOM, POSTFIX, TIMES, PLUS, RANGE, SETS, RELATION, NOT, JUNCTION, IMPLIES, OPEN = (
+    20,
+    17,
+    13,
+    10,
+    9,
+    8,
+    5,
+    4,
+    3,
+    1,
+    0,
+)
 """Precedence of operators, by the TLA+ grammar; OPEN extends as far to the right as it can."""
 
 
@@ -103,7 +115,10 @@ def implies(condition: Piece, conclusion: Piece) -> Piece:
         left = hang("(", left, ")")
     if left.single and right.single and left.width + right.width <= WIDTH:
         return Piece((f"{left.text} => {right.text}",), IMPLIES)
-    return Piece((*left.lines[:-1], f"{left.lines[-1]} =>", *("    " + line for line in right.lines)), IMPLIES)
+    return Piece(
+        (*left.lines[:-1], f"{left.lines[-1]} =>", *("    " + line for line in right.lines)),
+        IMPLIES,
+    )
 
 
 def junction(operator: str, items: Sequence[Piece]) -> Piece:
@@ -160,7 +175,9 @@ def conditional(condition: Piece, then: Piece, otherwise: Piece) -> Piece:
     parts = (condition, then, otherwise)
     if all(p.single for p in parts) and sum(p.width for p in parts) + 15 <= WIDTH:
         return Piece((f"IF {condition.text} THEN {then.text} ELSE {otherwise.text}",), OPEN)
-    lines = hang("IF ", condition).lines + hang("THEN ", then).lines + hang("ELSE ", otherwise).lines
+    lines = (
+        hang("IF ", condition).lines + hang("THEN ", then).lines + hang("ELSE ", otherwise).lines
+    )
     return Piece(lines, OPEN)
 
 
@@ -179,7 +196,11 @@ def let(definitions: Sequence[tuple[str, Piece]], body: Piece) -> Piece:
 
 def given(definitions: Sequence[tuple[str, Piece]], formula: Piece) -> Piece:
     r"""A formula with local definitions: `\E name \in Once(value) : formula`. In an action, TLC would compute a `LET` again at each use."""
-    heads = [line for name, value in definitions for line in hang(f"\\E {name} \\in Once(", value, ") :").lines]
+    heads = [
+        line
+        for name, value in definitions
+        for line in hang(f"\\E {name} \\in Once(", value, ") :").lines
+    ]
     return Piece((*heads, *("    " + line for line in formula.lines)), OPEN)
 
 

@@ -15,7 +15,16 @@ from model_check.tla.names import FAIRNESS, KEYWORDS, RESERVED, fresh
 from model_check.tla.steps import Stepper, formula, leaving, written
 from model_check.tla.types import greatest, members_of, mentioned, record_set, type_set
 from spec.language import Protocol, SpecError, ir
-from spec.language.types import EnumType, OptionType, RecordType, SeqType, SetType, SortType, Type, closure
+from spec.language.types import (
+    EnumType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    closure,
+)
 from spec.quorums import majorities
 
 _INDENT = "    "
@@ -30,19 +39,31 @@ class Module:
     """
 
     def __init__(self, protocol: Protocol, mapping: ir.Refinement | None = None) -> None:
-        refuse_unknown_kinds(protocol.ir, "TLA+", lambda kind: hasattr(Translator, f"_{kind.__name__.lower()}"))
+        refuse_unknown_kinds(
+            protocol.ir, "TLA+", lambda kind: hasattr(Translator, f"_{kind.__name__.lower()}")
+        )
         self.protocol, self.ir, self.mapping = protocol, protocol.ir, mapping
         self.abstract = None if mapping is None else Module(abstraction(protocol, mapping.name)[0])
         self.types: list[Type] = mentioned(protocol.ir)
-        self.sorts = list(dict.fromkeys([*protocol.ir.sorts, *(t for t in self.types if isinstance(t, SortType))]))
-        bodies = (*(b.domain for a in self.ir.actions for b in a.parameters), *(s for a in (self.ir.init, *self.ir.actions) for s in a.body))
+        self.sorts = list(
+            dict.fromkeys([*protocol.ir.sorts, *(t for t in self.types if isinstance(t, SortType))])
+        )
+        bodies = (
+            *(b.domain for a in self.ir.actions for b in a.parameters),
+            *(s for a in (self.ir.init, *self.ir.actions) for s in a.body),
+        )
         mapped = () if mapping is None else tuple(value for _, value in mapping.assignments)
         self.nodes = ir.walk_all((*bodies, *self.ir.properties, *mapped))
         # The names of all definitions. The names of helpers are added when they are defined.
         self.defined: set[str] = self._defined()
         self._refuse_names()
         # No bound variable may have a helper's name, even if the helper is defined later.
-        self.globals: set[str] = self.defined | {wanted for n in self.nodes if isinstance(n, ir.Call) for wanted in (n.helper.name, _in_scope(n.helper))}
+        self.globals: set[str] = self.defined | {
+            wanted
+            for n in self.nodes
+            if isinstance(n, ir.Call)
+            for wanted in (n.helper.name, _in_scope(n.helper))
+        }
         self.helpers: list[str] = []
         self._made: dict[tuple[int, str], str] = {}
         self._used: set[str] = set()
@@ -53,19 +74,38 @@ class Module:
     def _defined(self) -> set[str]:
         named = {t.name for t in self.types if isinstance(t, (EnumType, RecordType))}
         named |= {s.name for s in self.sorts} | {f"Max{s.name}" for s in self.sorts if s.ordered}
-        named |= {v.name for v in self.ir.variables} | {a.name for a in self.ir.actions} | {p.name for p in self.ir.properties}
+        named |= (
+            {v.name for v in self.ir.variables}
+            | {a.name for a in self.ir.actions}
+            | {p.name for p in self.ir.properties}
+        )
         named |= {name for name, _ in self.ir.constants}
         quorums = [s.name for s in self.sorts if not s.ordered]
-        return named | {self.ir.name, "Quorum"} | {f"{name}Quorum" for name in quorums} | {f"no_{p.name}" for p in self.ir.of_kind("witness")}
+        return (
+            named
+            | {self.ir.name, "Quorum"}
+            | {f"{name}Quorum" for name in quorums}
+            | {f"no_{p.name}" for p in self.ir.of_kind("witness")}
+        )
 
     def _refuse_names(self) -> None:
         fields = {name for t in self.types if isinstance(t, RecordType) for name, _ in t.fields}
-        taken = self.defined & RESERVED | fields & KEYWORDS | {name for name in self.defined | fields if name.startswith(FAIRNESS)}
+        taken = (
+            self.defined & RESERVED
+            | fields & KEYWORDS
+            | {name for name in self.defined | fields if name.startswith(FAIRNESS)}
+        )
         faults = dict.fromkeys(sorted(taken), "is a word of TLA+; rename it in the spec")
-        faults |= {name: "has a letter that TLA+ does not allow; rename it" for name in sorted(self.defined | fields) if not name.isascii()}
+        faults |= {
+            name: "has a letter that TLA+ does not allow; rename it"
+            for name in sorted(self.defined | fields)
+            if not name.isascii()
+        }
         for name, fault in faults.items():
             where = self.ir.place
-            raise SpecError(f"export to TLA+: `{name}` {fault}", where.file, where.line, where.column)
+            raise SpecError(
+                f"export to TLA+: `{name}` {fault}", where.file, where.line, where.column
+            )
 
     # --- what expressions refer to
 
@@ -75,9 +115,16 @@ class Module:
 
     def in_scope(self, helper: ir.Helper) -> str:
         """The operator that says whether the evaluation of a helper stays within the scope."""
-        return self._operator(helper, _in_scope(helper), lambda t: stays(t, helper.body), (f"Whether `{helper.name}` stays within the scope.",))
+        return self._operator(
+            helper,
+            _in_scope(helper),
+            lambda t: stays(t, helper.body),
+            (f"Whether `{helper.name}` stays within the scope.",),
+        )
 
-    def _operator(self, helper: ir.Helper, wanted: str, body: object, comment: tuple[str, ...]) -> str:
+    def _operator(
+        self, helper: ir.Helper, wanted: str, body: object, comment: tuple[str, ...]
+    ) -> str:
         key = (id(helper), wanted)
         if key not in self._made:
             translate = Translator(self)
@@ -102,27 +149,47 @@ class Module:
     def quorum(self, sort: SortType) -> str:
         """The set of the quorums of a sort."""
         self.quorum_sorts[sort.name] = sort
-        return "Quorum" if len([s for s in self.sorts if not s.ordered]) == 1 or self._only_quorum(sort) else f"{sort.name}Quorum"
+        return (
+            "Quorum"
+            if len([s for s in self.sorts if not s.ordered]) == 1 or self._only_quorum(sort)
+            else f"{sort.name}Quorum"
+        )
 
     def _only_quorum(self, sort: SortType) -> bool:
-        return {n.sort for n in self.nodes if isinstance(n, (ir.QuorumDomain, ir.IsQuorum))} <= {sort}
+        return {n.sort for n in self.nodes if isinstance(n, (ir.QuorumDomain, ir.IsQuorum))} <= {
+            sort
+        }
 
     # --- sections
 
     def constants(self) -> list[str]:
         """Constants, ordered sorts and quorums."""
-        names = {f"Max{s.name}" if s.ordered else s.name: () if s.ordered else _doc(s.cls) for s in self.sorts}
+        names = {
+            f"Max{s.name}" if s.ordered else s.name: () if s.ordered else _doc(s.cls)
+            for s in self.sorts
+        }
         names |= {name: prose(doc) for name, doc in self.ir.constants}
-        names |= {self.quorum(s): (f"The minimal quorums of {s.name}.",) for s in self.quorum_sorts.values() if not self.by_majority(s)}
+        names |= {
+            self.quorum(s): (f"The minimal quorums of {s.name}.",)
+            for s in self.quorum_sorts.values()
+            if not self.by_majority(s)
+        }
         lines = ["CONSTANTS"] if names else []
         for i, (name, comment) in enumerate(names.items()):
-            lines += [_INDENT + line for line in (*block(comment), name + ("," if i < len(names) - 1 else ""))]
+            lines += [
+                _INDENT + line
+                for line in (*block(comment), name + ("," if i < len(names) - 1 else ""))
+            ]
         for sort in self.sorts:
             lines += self._sort(sort) if sort.ordered else []
         for sort in self.quorum_sorts.values():
             if self.by_majority(sort):
                 majority = f"{{q \\in SUBSET {sort.name} : Cardinality(q) = (Cardinality({sort.name}) \\div 2) + 1}}"
-                lines += ["", "\\* Any two majorities have a member in common.", f"{self.quorum(sort)} == {majority}"]
+                lines += [
+                    "",
+                    "\\* Any two majorities have a member in common.",
+                    f"{self.quorum(sort)} == {majority}",
+                ]
         return lines
 
     def values(self) -> list[str]:
@@ -130,7 +197,11 @@ class Module:
         lines: list[str] = []
         for type_ in self.types:
             if isinstance(type_, EnumType):
-                lines += ["", *block(_doc(type_.cls)), f"{type_.name} == {{{', '.join(chr(34) + m + chr(34) for m in members_of(type_).values())}}}"]
+                lines += [
+                    "",
+                    *block(_doc(type_.cls)),
+                    f"{type_.name} == {{{', '.join(chr(34) + m + chr(34) for m in members_of(type_).values())}}}",
+                ]
         for type_ in self.types:
             if isinstance(type_, RecordType):
                 lines += ["", definition(type_.name, [], record_set(type_), _doc(type_.cls))]
@@ -140,7 +211,11 @@ class Module:
     def has_none(self) -> bool:
         """Whether the module uses None."""
         of_abstract = self.abstract is not None and self.abstract.has_none
-        return of_abstract or "Least" in self._used or any(isinstance(t, OptionType) for t in self.types)
+        return (
+            of_abstract
+            or "Least" in self._used
+            or any(isinstance(t, OptionType) for t in self.types)
+        )
 
     def by_majority(self, sort: SortType) -> bool:
         """Whether the quorums of a sort are the majorities."""
@@ -148,15 +223,27 @@ class Module:
 
     def _sort(self, sort: SortType) -> list[str]:
         last = greatest(sort).text
-        note = ("Positions in sequences: 0 before the first entry, then those of entries, one after the last.",) if sort.position else ()
-        return ["", *block((*_doc(sort.cls), *note)), f"{sort.name} == 0..{f'({last})' if sort.position else last}"]
+        note = (
+            (
+                "Positions in sequences: 0 before the first entry, then those of entries, one after the last.",
+            )
+            if sort.position
+            else ()
+        )
+        return [
+            "",
+            *block((*_doc(sort.cls), *note)),
+            f"{sort.name} == 0..{f'({last})' if sort.position else last}",
+        ]
 
     def library_text(self) -> list[str]:
         """None, and the library operators in use. They come first, so that their parameters clash with no name of the spec."""
         if any(isinstance(t, SeqType) for t in closure(self.types)):
             self._used.add("Sequences")
         none = ["\\* The absent value of an option.", "CONSTANT None"] if self.has_none else []
-        return none + [line for name, text in LIBRARY.items() if name in self._used for line in ("", text)]
+        return none + [
+            line for name, text in LIBRARY.items() if name in self._used for line in ("", text)
+        ]
 
     def variables(self) -> list[str]:
         """Variables with their comments, `vars`, and the type invariant."""
@@ -167,14 +254,27 @@ class Module:
             lines.append(f"{_INDENT}{variable.name}{',' if i < len(self.ir.variables) - 1 else ''}")
         names = tla.hang("vars == <<", tla.filled([v.name for v in self.ir.variables]), ">>")
         typed = tla.bulleted([Bullet(_typed(v)) for v in self.ir.variables])
-        return [*lines, "", *names.lines, "", definition("TypeOK", [], typed, ("Each variable holds a value of its type, within the scope.",))]
+        return [
+            *lines,
+            "",
+            *names.lines,
+            "",
+            definition(
+                "TypeOK", [], typed, ("Each variable holds a value of its type, within the scope.",)
+            ),
+        ]
 
     def init(self) -> str:
         """Init."""
         step = Stepper(self, initial=True)
         with step.translate.scope():
-            bounds = [(step.translate.domain(b.domain), step.translate.bind(b.name)) for b in self.ir.init.parameters]
-            piece = formula(step.run(self.ir.init.body), tuple(v.name for v in self.ir.variables), prime="")
+            bounds = [
+                (step.translate.domain(b.domain), step.translate.bind(b.name))
+                for b in self.ir.init.parameters
+            ]
+            piece = formula(
+                step.run(self.ir.init.body), tuple(v.name for v in self.ir.variables), prime=""
+            )
         for domain, name in reversed(bounds):
             piece = tla.quantified("\\E", [tla.bound(name, domain)], piece)
         return definition("Init", [], piece, prose(self.ir.init.doc))
@@ -187,19 +287,30 @@ class Module:
         changed = written(path)
         order = [v.name for v in self.ir.variables]
         kept = tuple(v for v in order if v not in changed)
-        return definition(action.name, names, formula(path, tuple(v for v in order if v in changed), rest=kept), prose(action.doc))
+        return definition(
+            action.name,
+            names,
+            formula(path, tuple(v for v in order if v in changed), rest=kept),
+            prose(action.doc),
+        )
 
     def next(self) -> list[str]:
         """Next: some action with some arguments, or the end. Before it, where the protocol ends."""
         ends = self._ends()
-        choices = [self._some(action, action.name) for action in self.ir.actions] + [atom(_ENDED)] * bool(ends)
+        choices = [self._some(action, action.name) for action in self.ir.actions] + [
+            atom(_ENDED)
+        ] * bool(ends)
         lines = [_INDENT + line for choice in choices for line in tla.hang("\\/ ", choice).lines]
         return [*ends, "\n".join(["Next ==", *lines])]
 
     def _some(self, action: ir.Action, operator: str) -> Piece:
         """An operator with the parameters of an action, for some arguments."""
         translate = Translator(self)
-        return translate.quantify("\\E", action.parameters, lambda: tla.application(operator, [translate.bound[b.name] for b in action.parameters]))
+        return translate.quantify(
+            "\\E",
+            action.parameters,
+            lambda: tla.application(operator, [translate.bound[b.name] for b in action.parameters]),
+        )
 
     def _ends(self) -> list[str]:
         """The definition of the end, after those that it needs. Without it, TLC would report a deadlock where only the scope ends a behaviour.
@@ -216,11 +327,20 @@ class Module:
             name = fresh(f"{action.name}_leaves_scope", self.defined | self.globals)
             self.defined.add(name)
             self._leaving[action.name] = name
-            texts.append(definition(name, names, leaving(step.run(action.body)), (f"Whether `{action.name}` is impossible only because of the scope.",)))
+            texts.append(
+                definition(
+                    name,
+                    names,
+                    leaving(step.run(action.body)),
+                    (f"Whether `{action.name}` is impossible only because of the scope.",),
+                )
+            )
             cases.append(self._some(action, name))
         if not cases:
             return []
-        said = ("Nothing needs to happen here, or only the scope ends the behaviour. Any other state without a step is a deadlock.",)
+        said = (
+            "Nothing needs to happen here, or only the scope ends the behaviour. Any other state without a step is a deadlock.",
+        )
         ended = tla.bulleted([Bullet(tla.junction("\\/", cases)), Bullet(atom("UNCHANGED vars"))])
         return [*texts, definition(_ENDED, [], ended, said)]
 
@@ -235,7 +355,9 @@ class Module:
             return definition(prop.name, [], tla.hang("[][", piece, "]_vars"), prose(prop.doc))
         text = definition(prop.name, [], piece, prose(prop.doc))
         if prop.kind == "witness":
-            text += f"\nno_{prop.name} == " + (f"[][~{prop.name}]_vars" if prop.on_step else f"~{prop.name}")
+            text += f"\nno_{prop.name} == " + (
+                f"[][~{prop.name}]_vars" if prop.on_step else f"~{prop.name}"
+            )
         return text
 
     def _temporal(self, prop: ir.Property) -> Piece:
@@ -244,7 +366,11 @@ class Module:
         def one() -> Piece:
             if prop.premise is None:
                 return tla.hang(f"{_TEMPORAL[prop.kind]}(", translate(prop.body), ")")
-            return tla.infix("~>", tla.RELATION, *(tla.hang("(", translate(side), ")") for side in (prop.premise, prop.body)))
+            return tla.infix(
+                "~>",
+                tla.RELATION,
+                *(tla.hang("(", translate(side), ")") for side in (prop.premise, prop.body)),
+            )
 
         return translate.quantify("\\A", prop.parameters, one)
 
@@ -253,7 +379,10 @@ class Module:
         conditions = [Bullet(self._fair(entry)) for entry in Fairness(self.protocol).entries]
         if not conditions:
             return []
-        return [definition("Fairness", [], tla.bulleted(conditions)), "FairSpec == Spec /\\ Fairness"]
+        return [
+            definition("Fairness", [], tla.bulleted(conditions)),
+            "FairSpec == Spec /\\ Fairness",
+        ]
 
     def _fair(self, entry: Entry) -> Piece:
         """The fairness of an entry's actions. A step that would leave the scope is possible."""
@@ -281,7 +410,13 @@ class Module:
             leaves = [applied(part, self._leaving[part.action]) for part in at_edge]
             possible = tla.junction("\\/", [tla.hang("ENABLED ", step, level=tla.NOT), *leaves])
             always = "[]<>" if operator == "WF" else "<>[]"
-            return tla.junction("\\/", [tla.hang(always, tla.negation(possible), level=tla.NOT), tla.hang("[]<>", step, level=tla.NOT)])
+            return tla.junction(
+                "\\/",
+                [
+                    tla.hang(always, tla.negation(possible), level=tla.NOT),
+                    tla.hang("[]<>", step, level=tla.NOT),
+                ],
+            )
 
         each = (b for b in self.ir.action(first.action).parameters if b.name in first.parameters)
         return translate.quantify("\\A", tuple(each), condition)
@@ -296,25 +431,46 @@ class Module:
         target, translate = self.abstract.ir.name, Translator(self)
         values = [(name, translate(value)) for name, value in self.mapping.assignments]
         # The abstract module defines majority quorums itself. All other constants have the same name in both modules.
-        values += [(self.abstract.quorum(s), atom(self.quorum(s))) for s in self.abstract.quorum_sorts.values() if not self.by_majority(s)]
-        instance, name = (fresh(wanted, self.defined | self.globals) for wanted in ("Abstract", f"Refines{target}"))
-        given = [tla.hang(f"{variable} <- ", value, "," if i < len(values) - 1 else "") for i, (variable, value) in enumerate(values)]
-        lines = [f"{instance} == INSTANCE {target} WITH", *(_INDENT + line for piece in given for line in piece.lines)]
-        return ["\n".join(lines), definition(name, [], atom(f"{instance}!Spec"), prose(self.mapping.doc)), name]
+        values += [
+            (self.abstract.quorum(s), atom(self.quorum(s)))
+            for s in self.abstract.quorum_sorts.values()
+            if not self.by_majority(s)
+        ]
+        instance, name = (
+            fresh(wanted, self.defined | self.globals)
+            for wanted in ("Abstract", f"Refines{target}")
+        )
+        given = [
+            tla.hang(f"{variable} <- ", value, "," if i < len(values) - 1 else "")
+            for i, (variable, value) in enumerate(values)
+        ]
+        lines = [
+            f"{instance} == INSTANCE {target} WITH",
+            *(_INDENT + line for piece in given for line in piece.lines),
+        ]
+        return [
+            "\n".join(lines),
+            definition(name, [], atom(f"{instance}!Spec"), prose(self.mapping.doc)),
+            name,
+        ]
 
 
 def definition(name: str, parameters: list[str], body: Piece, comment: tuple[str, ...] = ()) -> str:
     """`name(parameters) == body` under its comment."""
     head = f"{name}({', '.join(parameters)})" if parameters else name
     lines = block(comment)
-    if (body.single and body.operator != "") or (body.single and len(head) + body.width + 4 <= tla.WIDTH and not body.text.startswith("/\\")):
+    if (body.single and body.operator != "") or (
+        body.single and len(head) + body.width + 4 <= tla.WIDTH and not body.text.startswith("/\\")
+    ):
         return "\n".join([*lines, f"{head} == {body.text}"])
     return "\n".join([*lines, f"{head} ==", *(_INDENT + line for line in body.lines)])
 
 
 def _typed(variable: ir.Variable) -> Piece:
     if isinstance(variable.type, SetType):
-        return tla.infix("\\subseteq", tla.RELATION, atom(variable.name), type_set(variable.type.of))
+        return tla.infix(
+            "\\subseteq", tla.RELATION, atom(variable.name), type_set(variable.type.of)
+        )
     return tla.bound(variable.name, type_set(variable.type))
 
 

@@ -32,9 +32,15 @@ RESERVED = KEYWORDS | frozenset(f"{_STANDARD} {_OWN} {' '.join(LIBRARY)}".split(
 def fresh(wanted: str, taken: Iterable[str]) -> str:
     """An unused name, as close to the wanted one as possible, in letters that TLA+ allows."""
     wanted = re.sub(r"\W", "_", wanted, flags=re.ASCII)
-    base = wanted if re.search("[A-Za-z]", wanted) and not wanted.startswith(FAIRNESS) else f"x{wanted}"
+    base = (
+        wanted
+        if re.search("[A-Za-z]", wanted) and not wanted.startswith(FAIRNESS)
+        else f"x{wanted}"
+    )
     used = set(taken) | RESERVED
     if base not in used:
         return base
     stem = re.sub(r"_\d+$", "", base)
-    return next(name for name in (f"{stem}_{i}" for i in range(1, len(used) + 2)) if name not in used)
+    return next(
+        name for name in (f"{stem}_{i}" for i in range(1, len(used) + 2)) if name not in used
+    )

@@ -38,8 +38,14 @@ class Held:
             return tla.infix("\\cup", tla.SETS, self.base, tla.enclosed("{", self.added, "}"))
         if not self.entries:
             return self.base
-        changes = [tla.equation(tla.hang("!", tla.enclosed("[", keys, "]")), value) for keys, value in self.entries]
-        return tla.joined(tla.hang("[", tla.operand(self.base, tla.OPEN)), tla.hang(" EXCEPT ", tla.listed(changes), "]"))
+        changes = [
+            tla.equation(tla.hang("!", tla.enclosed("[", keys, "]")), value)
+            for keys, value in self.entries
+        ]
+        return tla.joined(
+            tla.hang("[", tla.operand(self.base, tla.OPEN)),
+            tla.hang(" EXCEPT ", tla.listed(changes), "]"),
+        )
 
     def same(self, other: Held) -> bool:
         """Whether both values are equal, apart from comments."""
@@ -104,7 +110,12 @@ class Stepper:
 
     def _named(self, variable: str, held: Held) -> Piece:
         """The variable's whole value as a name. A longer expression gets a new name."""
-        if not held.entries and not held.added and held.base.level == tla.ATOM and self.translate.cheap(held.base):
+        if (
+            not held.entries
+            and not held.added
+            and held.base.level == tla.ATOM
+            and self.translate.cheap(held.base)
+        ):
             return held.base
         name = self._define(f"new_{variable}", held.value)
         self.state[variable] = Held(name, comments=held.comments)
@@ -115,8 +126,18 @@ class Stepper:
         self.operators.library("Once")
         name = self.translate.new_name(wanted, lasting=True)
         value = tla.conditional(tla.conjunction(*self.conditions), value, tla.FALSE)
-        self.path.items.append(Definition(name, function([tla.bound(*loop) for loop in self.loop], value) if self.loop else value, comments))
-        return tla.at(atom(name), [atom(element) for element, _ in self.loop]) if self.loop else atom(name)
+        self.path.items.append(
+            Definition(
+                name,
+                function([tla.bound(*loop) for loop in self.loop], value) if self.loop else value,
+                comments,
+            )
+        )
+        return (
+            tla.at(atom(name), [atom(element) for element, _ in self.loop])
+            if self.loop
+            else atom(name)
+        )
 
     # --- statements
 
@@ -140,7 +161,9 @@ class Stepper:
                 self._put(variable, at, new, above(statement.place))
             case ir.Insert(variable=variable, keys=keys, element=element):
                 self._within(*keys, element)
-                self._change(variable, keys, self.translate(element), "\\cup", above(statement.place))
+                self._change(
+                    variable, keys, self.translate(element), "\\cup", above(statement.place)
+                )
             case ir.Remove(variable=variable, keys=keys, element=element):
                 self._within(*keys, element)
                 self._change(variable, keys, self.translate(element), "\\", above(statement.place))
@@ -153,7 +176,9 @@ class Stepper:
             case _:
                 raise AssertionError(statement)
 
-    def _guard(self, piece: Piece | None, comments: tuple[str, ...], kind: type[Bullet] = Bullet) -> None:
+    def _guard(
+        self, piece: Piece | None, comments: tuple[str, ...], kind: type[Bullet] = Bullet
+    ) -> None:
         """Add a guard, under the conditions and loops around it."""
         if piece == tla.TRUE:
             return
@@ -165,19 +190,32 @@ class Stepper:
 
     def _within(self, *expressions: ir.Expr) -> None:
         """Add a guard: the evaluation stays within the scope."""
-        self._guard(tla.conjunction(*(stays(self.translate, e) for e in expressions)), ("Within the scope.",), Limit)
+        self._guard(
+            tla.conjunction(*(stays(self.translate, e) for e in expressions)),
+            ("Within the scope.",),
+            Limit,
+        )
 
     def _require(self, statement: ir.Require) -> None:
         comments = above(statement.place)
         # CPython evaluates the condition of a removed rule, too.
         self._within(statement.condition)
         if statement.rule in self.protocol.without and statement.rule:
-            self._guard(None, (f'Without the rule "{dict(self.protocol.ir.rules)[statement.rule]}": no guard here.',))
+            self._guard(
+                None,
+                (
+                    f'Without the rule "{dict(self.protocol.ir.rules)[statement.rule]}": no guard here.',
+                ),
+            )
             return
         if statement.rule:
             comments = (*comments, f"Rule: {dict(self.protocol.ir.rules)[statement.rule]}.")
         piece = self.translate(statement.condition)
-        parts = piece.parts if piece.operator == "/\\" and not self.conditions and not self.loop else (piece,)
+        parts = (
+            piece.parts
+            if piece.operator == "/\\" and not self.conditions and not self.loop
+            else (piece,)
+        )
         for i, part in enumerate(parts):
             self._guard(part, comments if i == 0 else ())
 
@@ -187,10 +225,16 @@ class Stepper:
 
     def _bind(self, name: str, value: Piece, comments: tuple[str, ...] = ()) -> None:
         """Bind a name of the IR to a value. A long value gets a definition."""
-        simple = value.level == tla.ATOM and self.translate.cheap(value) and not any(c in value.text for c in "[{<(")
+        simple = (
+            value.level == tla.ATOM
+            and self.translate.cheap(value)
+            and not any(c in value.text for c in "[{<(")
+        )
         self.translate.bound[name] = value if simple else self._define(name, value, comments)
 
-    def _put(self, variable: str, keys: tuple[Piece, ...], value: Piece, comments: tuple[str, ...]) -> None:
+    def _put(
+        self, variable: str, keys: tuple[Piece, ...], value: Piece, comments: tuple[str, ...]
+    ) -> None:
         """Store a value in a variable or in an entry."""
         held = self.state[variable]
         said = tuple(dict.fromkeys((*held.comments, *comments)))
@@ -200,14 +244,23 @@ class Stepper:
         kept = held.entries[:-1] if held.entries and held.entries[-1][0] == keys else held.entries
         self.state[variable] = replace(held, entries=(*kept, (keys, value)), comments=said)
 
-    def _change(self, variable: str, keys: tuple[ir.Expr, ...], element: Piece, operator: str, comments: tuple[str, ...]) -> None:
+    def _change(
+        self,
+        variable: str,
+        keys: tuple[ir.Expr, ...],
+        element: Piece,
+        operator: str,
+        comments: tuple[str, ...],
+    ) -> None:
         """Add an element to a set, or remove it."""
         held, at = self.state[variable], tuple(map(self.translate, keys))
         if not at and operator == "\\cup":
             said = tuple(dict.fromkeys((*held.comments, *comments)))
             self.state[variable] = replace(held, added=(*held.added, element), comments=said)
             return
-        changed = tla.infix(operator, tla.SETS, self.read(variable, at, False), tla.enclosed("{", [element], "}"))
+        changed = tla.infix(
+            operator, tla.SETS, self.read(variable, at, False), tla.enclosed("{", [element], "}")
+        )
         self._put(variable, at, changed, comments)
 
     def _perform(self, procedure: ir.Procedure, arguments: tuple[ir.Expr, ...], last: bool) -> None:
@@ -249,7 +302,10 @@ class Stepper:
         names = dict(self.translate.bound)
         before = dict(self.state)
         outcomes = []
-        for body, under in ((statement.then, condition), (statement.otherwise, tla.negation(condition))):
+        for body, under in (
+            (statement.then, condition),
+            (statement.otherwise, tla.negation(condition)),
+        ):
             self.state = dict(before)
             self.conditions.append(under)
             self.run(body, last=False)
@@ -284,53 +340,88 @@ class Stepper:
         self.run(statement.body, last=False)
         self.loop.pop()
         after, self.state, self.translate.bound = self.state, dict(before), names
-        for variable, change in {item.variable: item for item, _ in uses if not isinstance(item, ir.Read)}.items():
-            if own := set.intersection(*(places for item, places in uses if item.variable == variable)):
+        for variable, change in {
+            item.variable: item for item, _ in uses if not isinstance(item, ir.Read)
+        }.items():
+            if own := set.intersection(
+                *(places for item, places in uses if item.variable == variable)
+            ):
                 value = self._entries(variable, after[variable], name, min(own))
             else:
-                value = self._members(change, before[variable].base, after[variable], tla.bound(name, domain))
+                value = self._members(
+                    change, before[variable].base, after[variable], tla.bound(name, domain)
+                )
             self.state[variable] = Held(value, comments=after[variable].comments)
 
     def _keys(self, variable: str, given: dict[int, str]) -> tuple[list[Piece], list[Piece]]:
         """Names for the keys of a variable, new ones unless they are given by position; and the same with their domains."""
         sorts = self.protocol.ir.variable(variable).keys
-        names = [given.get(i) or self.translate.new_name(sort.name[0].lower(), lasting=True) for i, sort in enumerate(sorts)]
-        return list(map(atom, names)), [tla.bound(name, atom(sort.name)) for name, sort in zip(names, sorts, strict=True)]
+        names = [
+            given.get(i) or self.translate.new_name(sort.name[0].lower(), lasting=True)
+            for i, sort in enumerate(sorts)
+        ]
+        return list(map(atom, names)), [
+            tla.bound(name, atom(sort.name)) for name, sort in zip(names, sorts, strict=True)
+        ]
 
     def _entries(self, variable: str, held: Held, element: str, position: int) -> Piece:
         """A map after a loop. Each iteration owns the entries with its element at one position of the key, and leaves the map `held`."""
         keys, bounds = self._keys(variable, {position: element})
         value = tla.at(held.base, keys)
         for at, stored in held.entries:
-            tests = (tla.infix("=", tla.RELATION, key, other) for key, other in zip(keys, at, strict=True) if key != other)
+            tests = (
+                tla.infix("=", tla.RELATION, key, other)
+                for key, other in zip(keys, at, strict=True)
+                if key != other
+            )
             value = tla.conditional(tla.conjunction(*tests), stored, value)
         return function(bounds, value)
 
-    def _members(self, change: ir.Store | ir.Insert | ir.Remove, before: Piece, held: Held, element: Piece) -> Piece:
+    def _members(
+        self, change: ir.Store | ir.Insert | ir.Remove, before: Piece, held: Held, element: Piece
+    ) -> Piece:
         """A set, or a map of sets, after a loop that only adds members or only removes some. One iteration leaves the value `held`."""
         if held.base == before and held.added:
-            return reduce(lambda union, member: tla.infix("\\cup", tla.SETS, union, tla.set_of(member, element)), held.added, before)
+            return reduce(
+                lambda union, member: tla.infix(
+                    "\\cup", tla.SETS, union, tla.set_of(member, element)
+                ),
+                held.added,
+                before,
+            )
         keys, bounds = self._keys(change.variable, {})
         old, new = (tla.at(value, keys) if keys else value for value in (before, held.value))
         if isinstance(change, ir.Insert):
             members = tla.hang("UNION ", tla.set_of(new, element), level=tla.SETS)
         else:
             member = self.translate.new_name("x", lasting=True)
-            members = tla.set_of(tla.bound(member, old), tla.quantified("\\A", [element], tla.bound(member, new)))
+            members = tla.set_of(
+                tla.bound(member, old), tla.quantified("\\A", [element], tla.bound(member, new))
+            )
         return function(bounds, members) if keys else members
 
 
-def formula(path: Path, changed: tuple[str, ...], prime: str = "'", rest: tuple[str, ...] = ()) -> Piece:
+def formula(
+    path: Path, changed: tuple[str, ...], prime: str = "'", rest: tuple[str, ...] = ()
+) -> Piece:
     """A path as a conjunction. It gives each variable in `changed` a value. No path changes the variables in `rest`."""
     bullets: list[Bullet] = []
     for i, item in enumerate(path.items):
         if isinstance(item, Bullet):
             bullets.append(item)
             continue
-        count = next((n for n, other in enumerate(path.items[i:]) if isinstance(other, Bullet)), len(path.items) - i)
+        count = next(
+            (n for n, other in enumerate(path.items[i:]) if isinstance(other, Bullet)),
+            len(path.items) - i,
+        )
         definitions = [d for d in path.items[i : i + count] if isinstance(d, Definition)]
         inner = formula(Path(path.items[i + count :], path.final, path.branch), changed, prime)
-        bullets.append(Bullet(tla.given([(d.name, d.value) for d in definitions], inner), tuple(c for d in definitions for c in d.comments)))
+        bullets.append(
+            Bullet(
+                tla.given([(d.name, d.value) for d in definitions], inner),
+                tuple(c for d in definitions for c in d.comments),
+            )
+        )
         break
     else:
         bullets.extend(_ending(path, changed, prime))
@@ -347,7 +438,9 @@ def leaving(path: Path) -> Piece:
         found = tla.conditional(condition, leaving(then), leaving(otherwise))
     for item in reversed(path.items):
         if isinstance(item, Limit) and item.piece is not None:
-            found = tla.negation(item.piece) if found == tla.FALSE else tla.implies(item.piece, found)
+            found = (
+                tla.negation(item.piece) if found == tla.FALSE else tla.implies(item.piece, found)
+            )
         elif isinstance(item, Definition):
             found = found if found == tla.FALSE else tla.given([(item.name, item.value)], found)
         elif item.piece is not None:
@@ -359,12 +452,21 @@ def _ending(path: Path, changed: tuple[str, ...], prime: str) -> list[Bullet]:
     """The effects of a path. Effects that both sides of a branch share come before the branch."""
     shared = {v: held for v in changed if (held := _agreed(path, v)) is not None}
     moved = [v for v, held in shared.items() if not prime or not held.same(Held(atom(v)))]
-    bullets = [Bullet(tla.equation(atom(v + prime), shared[v].value), shared[v].comments) for v in moved]
+    bullets = [
+        Bullet(tla.equation(atom(v + prime), shared[v].value), shared[v].comments) for v in moved
+    ]
     still = tuple(v for v in shared if v not in moved)
     if path.branch is not None:
         condition, then, otherwise, comments = path.branch
         apart = tuple(v for v in changed if v not in shared)
-        bullets.append(Bullet(tla.conditional(condition, formula(then, apart, prime), formula(otherwise, apart, prime)), comments))
+        bullets.append(
+            Bullet(
+                tla.conditional(
+                    condition, formula(then, apart, prime), formula(otherwise, apart, prime)
+                ),
+                comments,
+            )
+        )
     return bullets + ([Bullet(unchanged(still))] if still else [])
 
 

@@ -25,7 +25,9 @@ def mentioned(protocol: ir.ProtocolIR) -> list[Type]:
     found: list[Type] = [v.type for v in protocol.variables]
     for action in (protocol.init, *protocol.actions):
         found.extend(b.type for b in action.parameters)
-        found.extend(n.type for n in ir.walk_all(action.body) if isinstance(n, (ir.Expr, ir.Binder)))
+        found.extend(
+            n.type for n in ir.walk_all(action.body) if isinstance(n, (ir.Expr, ir.Binder))
+        )
     for prop in protocol.properties:
         found.extend(n.type for n in ir.walk(prop) if isinstance(n, (ir.Expr, ir.Binder)))
     return closure(list(dict.fromkeys(found)))
@@ -34,12 +36,18 @@ def mentioned(protocol: ir.ProtocolIR) -> list[Type]:
 def members_of(type_: EnumType) -> dict[str, str]:
     """The TLA+ string for each member of an enumeration. It is in lower case, as in reports, unless two members would then be equal."""
     lower = [m.lower() for m in type_.members]
-    return dict(zip(type_.members, lower if len(set(lower)) == len(lower) else type_.members, strict=True))
+    return dict(
+        zip(type_.members, lower if len(set(lower)) == len(lower) else type_.members, strict=True)
+    )
 
 
 def greatest(sort: SortType) -> Piece:
     """The last element of an ordered sort."""
-    return infix("+", 10, atom(f"Max{sort.name}"), atom("1")) if sort.position else atom(f"Max{sort.name}")
+    return (
+        infix("+", 10, atom(f"Max{sort.name}"), atom("1"))
+        if sort.position
+        else atom(f"Max{sort.name}")
+    )
 
 
 def type_set(type_: Type) -> Piece:
@@ -52,11 +60,19 @@ def type_set(type_: Type) -> Piece:
         case OptionType(of=of):
             return infix("\\cup", SETS, atom("{None}"), type_set(of))
         case SetType(of=of):
-            return hang("SUBSET ", type_set(of) if type_set(of).level == 20 else hang("(", type_set(of), ")"), level=SETS)
+            return hang(
+                "SUBSET ",
+                type_set(of) if type_set(of).level == 20 else hang("(", type_set(of), ")"),
+                level=SETS,
+            )
         case SeqType(index=index, of=of):
             return enclosed("Sequences(", (type_set(of), atom(f"Max{index.name}")), ")")
         case WindowType(index=index, of=of):
-            return enclosed("[", (atom(f"after: {index.name}"), hang("entries: ", type_set(SeqType(index, of)))), "]")
+            return enclosed(
+                "[",
+                (atom(f"after: {index.name}"), hang("entries: ", type_set(SeqType(index, of)))),
+                "]",
+            )
         case MapType(keys=keys, value=value):
             return hang(f"[{domain_text(keys)} -> ", type_set(value), "]")
         case _:

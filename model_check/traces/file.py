@@ -36,8 +36,20 @@ def field(line: int, found: Mapping[str, Any], name: str, kind: type[T], where: 
     if value is None and kind is list and name in found:
         return kind()
     if not isinstance(value, kind) or (kind is int and isinstance(value, bool)):
-        words = {dict: "an object", list: "a list", bool: "true or false", str: "text", int: "a number"}
-        raise BadLine(line, where + name, f"must be {words[kind]}; got {quoted(value)}" if name in found else f"is missing; it must be {words[kind]}")
+        words = {
+            dict: "an object",
+            list: "a list",
+            bool: "true or false",
+            str: "text",
+            int: "a number",
+        }
+        raise BadLine(
+            line,
+            where + name,
+            f"must be {words[kind]}; got {quoted(value)}"
+            if name in found
+            else f"is missing; it must be {words[kind]}",
+        )
     return value
 
 
@@ -51,10 +63,14 @@ def number(line: int, found: Mapping[str, Any], name: str, where: str = "") -> i
     return value
 
 
-def one_of(line: int, found: Mapping[str, Any], name: str, choices: tuple[str, ...], where: str = "") -> str:
+def one_of(
+    line: int, found: Mapping[str, Any], name: str, choices: tuple[str, ...], where: str = ""
+) -> str:
     """A field with one of the texts in `choices`."""
     value: str = found.get(name, "")
     if value not in choices:
         field(line, found, name, str, where)
-        raise BadLine(line, where + name, f"must be one of {', '.join(choices)}; got {quoted(value)}")
+        raise BadLine(
+            line, where + name, f"must be one of {', '.join(choices)}; got {quoted(value)}"
+        )
     return value

@@ -15,13 +15,21 @@ _RECORDS = (*deployed_raft.RULES, *etcd_raft.RULES)
 NAMED: Final = {rule.name: rule.cited for rule in _RECORDS}
 """By the name that the specs give to a rule."""
 
-TERM_RISES = "A node's term never falls, and it adopts a later term that it hears of (Raft, section 5.1)."
+TERM_RISES = (
+    "A node's term never falls, and it adopts a later term that it hears of (Raft, section 5.1)."
+)
 CANDIDATE_VOTES = "A candidate votes for itself (Raft, section 5.2)."
-VOTE_OF_TERM = "votedFor is the vote in the current term, so a new term begins without one (Raft, Figure 2)."
-CANDIDATE_ASKS = "A node starts a new term as candidate before it sends RequestVote (Raft, section 5.2)."
+VOTE_OF_TERM = (
+    "votedFor is the vote in the current term, so a new term begins without one (Raft, Figure 2)."
+)
+CANDIDATE_ASKS = (
+    "A node starts a new term as candidate before it sends RequestVote (Raft, section 5.2)."
+)
 ONE_LEADER = "A term has at most one leader (Raft, section 5.2)."
 ONE_COMMITTED_ENTRY = "No two nodes commit different entries at one index (Raft, section 5.4.3)."
-LEADER_IS_COMPLETE = "A leader has every entry that was committed in an earlier term (Raft, section 5.4)."
+LEADER_IS_COMPLETE = (
+    "A leader has every entry that was committed in an earlier term (Raft, section 5.4)."
+)
 STARTS_AS_FOLLOWER = "A node starts as follower (Raft, section 5.2)."
 LEADERS_DO_NOT_STAND = "Only followers and candidates start an election (Raft, Figure 4)."
 BEGINS_AS_CANDIDATE = "A node starts a new term by becoming candidate (Raft, section 5.2)."
@@ -36,8 +44,12 @@ COMMIT_FROM_LEADER = "A follower learns from the leader what is committed (Raft,
 COMMIT_RISES = "commitIndex never falls, except after a crash (Raft, Figure 2)."
 SNAPSHOT_IS_COMMITTED = "A snapshot covers only committed entries (Raft, section 7)."
 SNAPSHOT_REPLACES = "A snapshot replaces the whole log unless the log holds its last entry (Raft, Figure 13, rules 6 and 7)."
-NEWEST_SNAPSHOT = "A snapshot replaces only a snapshot with a smaller index (Raft, Figure 13, rule 5)."
-STATES_ITS_LOG = "RequestVote carries the index and term of the candidate's last entry (Raft, Figure 2)."
+NEWEST_SNAPSHOT = (
+    "A snapshot replaces only a snapshot with a smaller index (Raft, Figure 13, rule 5)."
+)
+STATES_ITS_LOG = (
+    "RequestVote carries the index and term of the candidate's last entry (Raft, Figure 2)."
+)
 ENTRIES_FROM_LOG = "AppendEntries carries entries of the leader's log, its term and its commitIndex (Raft, Figure 2)."
 SNAPSHOT_NAMES_ITS_END = "InstallSnapshot carries the leader's term, and the index and term of the snapshot's last entry (Raft, Figure 13)."
 ACKNOWLEDGES_ITS_LOG = "The reply to AppendEntries says whether the log matched, and up to which entry it does (Raft, section 5.3)."

@@ -25,7 +25,8 @@ LONGEST_KEPT = 200
 STRETCH = 6
 _NUMBER = re.compile(r"(\d+(?:,\d{3})*)")
 _INDEXES = {
-    kind: [name.endswith(("index", "commit")) for name in fields] for kind, fields in MESSAGES.items()
+    kind: [name.endswith(("index", "commit")) for name in fields]
+    for kind, fields in MESSAGES.items()
 }
 """For each field of a message, whether it is an index."""
 
@@ -85,7 +86,9 @@ def spans_of_lines(lines: Iterable[Line]) -> Iterator[range]:
             yield _span(state.last_log_index - len(line.entries), len(line.entries))
             yield from map(_span, (state.commit_index, state.snapshot_index or 0))
         if (m := line.message) is not None:
-            yield from (_span(v) for v, is_index in zip(m.said, _INDEXES[m.kind], strict=True) if is_index)
+            yield from (
+                _span(v) for v, is_index in zip(m.said, _INDEXES[m.kind], strict=True) if is_index
+            )
             if m.kind == "append_entries":
                 yield _span(m.said[0], len(m.said[2]))
 
@@ -101,7 +104,9 @@ def short_line(line: Line, short: Shortening) -> Line:
         )
     if m is not None:
         fields = zip(m.said, _INDEXES[m.kind], strict=True)
-        m = m._replace(said=tuple([short(value) if is_index else value for value, is_index in fields]))
+        m = m._replace(
+            said=tuple([short(value) if is_index else value for value, is_index in fields])
+        )
     return line._replace(state=state, message=m)
 
 
@@ -132,6 +137,10 @@ def _short_event(event: Event, short: Shortening) -> Event:
     m, own = event.message, event.own_progress
     if m is not None:
         entries = short(m.entries) if m.type == "MsgSnap" else m.entries
-        m = replace(m, index=short(m.index), commit=short(m.commit), hint=short(m.hint), entries=entries)
+        m = replace(
+            m, index=short(m.index), commit=short(m.commit), hint=short(m.hint), entries=entries
+        )
     own = own and (short(own[0]), short(own[1]))
-    return replace(event, log=short(event.log), commit=short(event.commit), message=m, own_progress=own)
+    return replace(
+        event, log=short(event.log), commit=short(event.commit), message=m, own_progress=own
+    )

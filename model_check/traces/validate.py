@@ -53,9 +53,15 @@ def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
             all_invalid = ()
             decided(found)
         verdict, valid, at = found
-        return Result(str(file.path), verdict, len(events), valid, at, 0.0, invalid_lines=all_invalid)
+        return Result(
+            str(file.path), verdict, len(events), valid, at, 0.0, invalid_lines=all_invalid
+        )
 
-    spans = [*set(short_logs.spans_of_events(real))] if any(event.log > short_logs.LONGEST_KEPT for event in real) else []
+    spans = (
+        [*set(short_logs.spans_of_events(real))]
+        if any(event.log > short_logs.LONGEST_KEPT for event in real)
+        else []
+    )
     events = short_logs.short_events(real, Shortening(spans))
     first = validate(events)
     # Further passes only describe the invalid line. They need not search for a way around it.
@@ -71,7 +77,9 @@ def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
         shown = events if result.invalid_line is own.invalid_line else events[: result.valid_events]
         behaviour, nodes = etcd.behaviour(shown, most_steps, invalid)
         result = replace(result, behaviour=behaviour, nodes=nodes)
-    return _with_texts(result, file, etcd_logged.RECORDS, lambda line, found: {"event": decode(line, found, {})[1]})
+    return _with_texts(
+        result, file, etcd_logged.RECORDS, lambda line, found: {"event": decode(line, found, {})[1]}
+    )
 
 
 def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
@@ -83,14 +91,31 @@ def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
     real = [] if begins_empty(header, trace) else list(monitor.watching(trace))
     spans = [*set(short_logs.spans_of_lines(real))]
 
-    def validate(short: Shortening, goes_on: bool, most_steps: int = 0, count: int | None = None, read: Iterable[Line] = trace) -> Result:
+    def validate(
+        short: Shortening,
+        goes_on: bool,
+        most_steps: int = 0,
+        count: int | None = None,
+        read: Iterable[Line] = trace,
+    ) -> Result:
         lines = [short_logs.short_line(line, short) for line in real] if short.left_out else real
         checker = TraceChecker(header, given_disks(header, lines), goes_on)
         decided = partial(verdict_is_known, "invalid", str(file.path))
         events, (verdict, valid, at) = checker.check(islice(lines or read, count), decided)
         behaviour = checker.steps.run.behaviour(most_steps) if most_steps else None
         all_invalid = tuple(checker.invalid_lines) if goes_on else ()
-        return Result(str(file.path), verdict, events, valid, at, 0.0, None, behaviour, tuple(map(str, header.nodes)), all_invalid)
+        return Result(
+            str(file.path),
+            verdict,
+            events,
+            valid,
+            at,
+            0.0,
+            None,
+            behaviour,
+            tuple(map(str, header.nodes)),
+            all_invalid,
+        )
 
     own = validate(Shortening(spans), goes_on, most_steps, read=monitor.watching(trace))
     if not own.events:
@@ -103,12 +128,16 @@ def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
         verdict_is_known(result.verdict, str(file.path))
     if most_steps and (by_monitor or result.invalid_lines):
         # The run has gone beyond the first invalid line.
-        until = validate(Shortening(spans), False, most_steps, result.valid_events if by_monitor else None)
+        until = validate(
+            Shortening(spans), False, most_steps, result.valid_events if by_monitor else None
+        )
         result = replace(result, behaviour=until.behaviour)
     return _with_texts(result, file, RECORDS, trace.plain_event)
 
 
-def _with_real_indexes(result: Result, spans: Sequence[range], validate: Callable[[Shortening], Result]) -> Result:
+def _with_real_indexes(
+    result: Result, spans: Sequence[range], validate: Callable[[Shortening], Result]
+) -> Result:
     """The result for a trace with short logs, with the indexes of the file in its reasons."""
     short = Shortening(spans)
     result = replace(result, left_out=short.left_out)
@@ -119,19 +148,27 @@ def _with_real_indexes(result: Result, spans: Sequence[range], validate: Callabl
         return replace(twin, behaviour=result.behaviour)  # a search has ended just within its limit
     pairs = zip(result.invalid_lines, twin.invalid_lines, strict=False)
     first = short.restored(result.invalid_line, twin.invalid_line)
-    return replace(result, invalid_line=first, invalid_lines=tuple(short.restored(*pair) for pair in pairs))
+    return replace(
+        result, invalid_line=first, invalid_lines=tuple(short.restored(*pair) for pair in pairs)
+    )
 
 
-def _with_texts(result: Result, file: InputFile, records: Records, plain: Callable[[int, Fields], Fields]) -> Result:
+def _with_texts(
+    result: Result, file: InputFile, records: Records, plain: Callable[[int, Fields], Fields]
+) -> Result:
     """The result with the lines that a report shows."""
     at, behaviour = result.invalid_line, result.behaviour
     wanted = {*(behaviour.lines if behaviour else ()), *([at.line] if at else ())}
     texts = dict(islice(((line, text) for line, text in file if line in wanted), len(wanted)))
-    fields = {line: plain(line, records.of_line(line, text, {}) or {}) for line, text in texts.items()}
+    fields = {
+        line: plain(line, records.of_line(line, text, {}) or {}) for line, text in texts.items()
+    }
     return replace(result, texts=texts, fields=fields)
 
 
-def _witnessed(result: Result, report: MonitorReport, numbers: Iterable[int], goes_on: bool) -> Result:
+def _witnessed(
+    result: Result, report: MonitorReport, numbers: Iterable[int], goes_on: bool
+) -> Result:
     """A validator's result with the monitor's report. `numbers` are the line numbers of all events.
 
     If both find a fault, the earlier line stands. Usually that is the validator's, which names the cause.
@@ -146,11 +183,16 @@ def _witnessed(result: Result, report: MonitorReport, numbers: Iterable[int], go
     at = InvalidLine(first.line, first.node, reason, ())
     before = sum(1 for _ in takewhile(lambda number: number < first.line, numbers))
     later = result.invalid_lines if result.verdict == "invalid" else ()
-    result = replace(result, verdict="invalid", invalid_line=at, valid_events=min(before, result.valid_events))
+    result = replace(
+        result, verdict="invalid", invalid_line=at, valid_events=min(before, result.valid_events)
+    )
     return replace(result, invalid_lines=(at, *later) if goes_on else ())
 
 
-FORMATS: dict[str, Callable[[InputFile, int, bool], Result]] = {"etcd": _check_etcd, "ionian": _check_ionian}
+FORMATS: dict[str, Callable[[InputFile, int, bool], Result]] = {
+    "etcd": _check_etcd,
+    "ionian": _check_ionian,
+}
 
 
 @contextmanager
@@ -164,7 +206,9 @@ def _rare_collections() -> Iterator[None]:
         gc.set_threshold(*before)
 
 
-def check_trace(path: Path, format_name: str | None = None, most_steps: int = 0, goes_on: bool = False) -> Result:
+def check_trace(
+    path: Path, format_name: str | None = None, most_steps: int = 0, goes_on: bool = False
+) -> Result:
     """Check a trace file, or standard input if the path is `-`. Without a format name, the contents decide. Raises InputError if it cannot be read.
 
     With `most_steps`, the result also has the last steps of the spec for the valid lines, at most this many. With `goes_on`, the check takes an

@@ -37,8 +37,16 @@ class TraceMismatch(Exception):
         rule: The rule of Raft with its section; empty if none is known.
     """
 
-    def __init__(self, action: str, conjunct: str, why: str, place: str = "", rule: str = "") -> None:
-        self.action, self.conjunct, self.why, self.place, self.rule = action, conjunct, why, place, rule
+    def __init__(
+        self, action: str, conjunct: str, why: str, place: str = "", rule: str = ""
+    ) -> None:
+        self.action, self.conjunct, self.why, self.place, self.rule = (
+            action,
+            conjunct,
+            why,
+            place,
+            rule,
+        )
         super().__init__(why)
 
 
@@ -67,10 +75,16 @@ Findings = tuple[Verdict, int, InvalidLine | None]
 
 def by_kind(lines: Iterable[InvalidLine], nodes: Sequence[str]) -> list[list[InvalidLine]]:
     """Groups of lines with the same reason, apart from nodes and numbers. The kind that appears first comes first."""
-    varies = re.compile("|".join([*(rf"\b{re.escape(name)}\b" for name in nodes), r"\[.*\]", r"\d+", r"entries # to #"]))
+    varies = re.compile(
+        "|".join(
+            [*(rf"\b{re.escape(name)}\b" for name in nodes), r"\[.*\]", r"\d+", r"entries # to #"]
+        )
+    )
     kinds: dict[tuple[str, str], list[InvalidLine]] = {}
     for line in lines:
-        deed = varies.sub("#", line.reason.why.partition(":")[0]).replace("entries # to #", "entry #")
+        deed = varies.sub("#", line.reason.why.partition(":")[0]).replace(
+            "entries # to #", "entry #"
+        )
         kinds.setdefault((line.reason.rule, deed), []).append(line)
     return list(kinds.values())
 
@@ -147,5 +161,14 @@ class Result(Judged):
             **self.skipped.to_json(),
             "caveats": [caveat.to_json() for caveat in self.caveats],
             "seconds": round(self.seconds, 3),
-            **({"invalid_lines": [{"line": i.line, "node": i.node, "reason": i.reason.why} for i in self.invalid_lines]} if self.invalid_lines else {}),
+            **(
+                {
+                    "invalid_lines": [
+                        {"line": i.line, "node": i.node, "reason": i.reason.why}
+                        for i in self.invalid_lines
+                    ]
+                }
+                if self.invalid_lines
+                else {}
+            ),
         }

@@ -28,7 +28,19 @@ from spec.etcd_raft.records import (
     nobody,
     nothing,
 )
-from spec.language import History, Map, Option, Protocol, Seq, Set, Volatile, action, in_force, is_majority, require
+from spec.language import (
+    History,
+    Map,
+    Option,
+    Protocol,
+    Seq,
+    Set,
+    Volatile,
+    action,
+    in_force,
+    is_majority,
+    require,
+)
 from spec.replicated_log import Index, Term
 
 
@@ -130,7 +142,12 @@ class EtcdNodes(Protocol):
         self.compacted = Map({n: Index(0) for n in Node})
         self.commit = Map({n: Index(0) for n in Node})
         founders = Config(voters, Set(), learners, Set())
-        self.config = Map({n: founders if not founded and (n in voters or n in learners) else nobody() for n in Node})
+        self.config = Map(
+            {
+                n: founders if not founded and (n in voters or n in learners) else nobody()
+                for n in Node
+            }
+        )
         self.applied = Map({n: Index(0) for n in Node})
         self.handed_out = Map({n: Index(0) for n in Node})
         self.role = Map({n: Role.FOLLOWER for n in Node})
@@ -154,9 +171,17 @@ class EtcdNodes(Protocol):
         self.held = Set()
         self.network = Set()
         self.reached = Set()
-        self.founding = empty_log().append(Entry(Term(0) + 1, Change(voters, Set(), Set(), False, False))) if founded else empty_log()
+        self.founding = (
+            empty_log().append(Entry(Term(0) + 1, Change(voters, Set(), Set(), False, False)))
+            if founded
+            else empty_log()
+        )
         self.founders = founders
-        self.configs = Set({ConfigAt(Index(0), nobody())}) if founded else Set({ConfigAt(Index(0), founders), ConfigAt(Index(0), nobody())})
+        self.configs = (
+            Set({ConfigAt(Index(0), nobody())})
+            if founded
+            else Set({ConfigAt(Index(0), founders), ConfigAt(Index(0), nobody())})
+        )
         self.leaders = Set()
         self.committed = Seq.empty(Index)
         self.commitments = Set()
@@ -203,9 +228,15 @@ class EtcdNodes(Protocol):
         require(p in self.asking[n])
         self.asking[n] -= {p}
         if p == n:
-            self.queued |= {self.message(Kind.VOTE_REPLY, self.term[n], n, p, Index(0), Term(0), Index(0))}
+            self.queued |= {
+                self.message(Kind.VOTE_REPLY, self.term[n], n, p, Index(0), Term(0), Index(0))
+            }
         else:
-            self.queued |= {self.message(Kind.VOTE, self.term[n], n, p, self.log[n].last, self.last_term(n), Index(0))}
+            self.queued |= {
+                self.message(
+                    Kind.VOTE, self.term[n], n, p, self.log[n].last, self.last_term(n), Index(0)
+                )
+            }
 
     @action
     def answer_vote(self, n: Node) -> None:
@@ -218,7 +249,18 @@ class EtcdNodes(Protocol):
         granted = self.grants_vote(n, m)
         if granted:
             self.vote[n] = m.source
-        refusal = Message(Kind.VOTE_REPLY, self.term[n], n, m.source, Index(0), Term(0), nothing(), Index(0), not granted, Index(0))
+        refusal = Message(
+            Kind.VOTE_REPLY,
+            self.term[n],
+            n,
+            m.source,
+            Index(0),
+            Term(0),
+            nothing(),
+            Index(0),
+            not granted,
+            Index(0),
+        )
         self.queued |= {refusal}
 
     @action
@@ -310,13 +352,20 @@ class EtcdNodes(Protocol):
     def ready(self, n: Node) -> None:
         """Node n hands over its writes and messages (Ready); a vote or an acknowledgement waits until its write is done."""
         require(self.idle(n))
-        disk = Disk(self.term[n], self.vote[n], self.log[n].window(Index(0), self.log[n].last), self.compacted[n])
+        disk = Disk(
+            self.term[n],
+            self.vote[n],
+            self.log[n].window(Index(0), self.log[n].last),
+            self.compacted[n],
+        )
         if not self.is_handed_over(n, disk):
             self.unwritten[n] = self.unwritten[n] + 1
             self.writes |= {Write(n, self.unwritten[n], disk)}
         self.known_commits |= {KnownCommit(n, self.unwritten[n], self.commit[n])}
         slot = self.unwritten[n]
-        self.held |= Set({Held(slot, m) for m in self.queued if m.source == n and self.waits(m, slot)})
+        self.held |= Set(
+            {Held(slot, m) for m in self.queued if m.source == n and self.waits(m, slot)}
+        )
         self.network |= Set({m for m in self.queued if m.source == n and not self.waits(m, slot)})
         self.queued -= Set({m for m in self.queued if m.source == n})
         self.reached |= {Reached(self.term[n], n)}
@@ -332,12 +381,18 @@ class EtcdNodes(Protocol):
         self.unwritten[n] = self.unwritten[n] - 1
         self.network |= Set({h.message for h in self.held if h.message.source == n and h.slot == 1})
         # All others are one place further.
-        self.writes = Set({x for x in self.writes if x.node != n}) | Set({Write(n, x.slot - 1, x.disk) for x in self.writes if x.node == n and x.slot > 1})
+        self.writes = Set({x for x in self.writes if x.node != n}) | Set(
+            {Write(n, x.slot - 1, x.disk) for x in self.writes if x.node == n and x.slot > 1}
+        )
         self.held = Set({h for h in self.held if h.message.source != n}) | Set(
             {Held(h.slot - 1, h.message) for h in self.held if h.message.source == n and h.slot > 1}
         )
         self.known_commits = Set({k for k in self.known_commits if k.node != n}) | Set(
-            {KnownCommit(n, k.slot - 1, k.commit) for k in self.known_commits if k.node == n and k.slot > 0}
+            {
+                KnownCommit(n, k.slot - 1, k.commit)
+                for k in self.known_commits
+                if k.node == n and k.slot > 0
+            }
         )
 
     @action
@@ -358,11 +413,17 @@ class EtcdNodes(Protocol):
         require(k.slot == 0)
         disk = self.disk[n]
         # A forgotten vote could be cast again.
-        kept = disk if in_force("promises survive a restart") else Disk(Term(0), None, disk.log, disk.compacted)
+        kept = (
+            disk
+            if in_force("promises survive a restart")
+            else Disk(Term(0), None, disk.log, disk.compacted)
+        )
         self.come_back(n, kept, k.commit, disk.log.last, compacted, c)
 
     @action
-    def restart_torn(self, n: Node, w: Write, last: Index, k: KnownCommit, compacted: Index, c: ConfigAt) -> None:
+    def restart_torn(
+        self, n: Node, w: Write, last: Index, k: KnownCommit, compacted: Index, c: ConfigAt
+    ) -> None:
         """Node n crashes during a write: some or all of the new entries are on its disk, but nothing else."""
         require(w in self.writes)
         require(k in self.known_commits)
@@ -374,12 +435,21 @@ class EtcdNodes(Protocol):
         disk = self.disk[n]
         # A snapshot in it would be there as a whole; what its application has dropped, it held before.
         require(w.disk.compacted <= disk.log.last)
-        require(all(w.disk.log[i] == disk.log[i] for i in disk.log.indices() if i <= w.disk.compacted))
+        require(
+            all(w.disk.log[i] == disk.log[i] for i in disk.log.indices() if i <= w.disk.compacted)
+        )
         require(last <= w.disk.log.last)
         require(k.commit <= last)
         # Entries are written from the first new one on, and the first one takes away those that it replaces.
-        require(all(i <= last or (i <= w.disk.log.last and w.disk.log[i] != disk.log[i]) for i in disk.log.indices()))
-        self.come_back(n, Disk(disk.term, disk.vote, w.disk.log, disk.compacted), k.commit, last, compacted, c)
+        require(
+            all(
+                i <= last or (i <= w.disk.log.last and w.disk.log[i] != disk.log[i])
+                for i in disk.log.indices()
+            )
+        )
+        self.come_back(
+            n, Disk(disk.term, disk.vote, w.disk.log, disk.compacted), k.commit, last, compacted, c
+        )
 
     @action
     def found(self, n: Node) -> None:
@@ -397,7 +467,9 @@ class EtcdNodes(Protocol):
 
     # --- Parts of the steps
 
-    def come_back(self, n: Node, disk: Disk, commit: Index, last: Index, compacted: Index, c: ConfigAt) -> None:
+    def come_back(
+        self, n: Node, disk: Disk, commit: Index, last: Index, compacted: Index, c: ConfigAt
+    ) -> None:
         """Begin again from what a disk holds, of the log the entries up to last; what had not left is lost."""
         # The application had applied what it dropped.
         require(disk.compacted <= compacted)
@@ -405,8 +477,18 @@ class EtcdNodes(Protocol):
         require(compacted <= commit)
         # Its configuration is one that it has applied, and no older than its snapshot.
         require(c.index <= commit or c.index <= compacted)
-        require(c.index > 0 or c.config == self.first_config(n) or (self.founding.last == 0 and c.config == self.founders))
-        require(all(i <= c.index or i > compacted or disk.log[i].change is None for i in disk.log.indices() if i <= last))
+        require(
+            c.index > 0
+            or c.config == self.first_config(n)
+            or (self.founding.last == 0 and c.config == self.founders)
+        )
+        require(
+            all(
+                i <= c.index or i > compacted or disk.log[i].change is None
+                for i in disk.log.indices()
+                if i <= last
+            )
+        )
         self.term[n] = disk.term
         self.vote[n] = disk.vote
         self.commit[n] = commit
@@ -447,11 +529,20 @@ class EtcdNodes(Protocol):
 
     def idle(self, n: Node) -> bool:
         """Whether node n has dealt with all that it must deal with before anything else."""
-        return self.handling[n] is None and self.asking[n] == Set() and not self.opening[n] and not self.recount[n]
+        return (
+            self.handling[n] is None
+            and self.asking[n] == Set()
+            and not self.opening[n]
+            and not self.recount[n]
+        )
 
     def waits(self, m: Message, slot: Slot) -> bool:
         """Whether a message waits for a write: one that promises what its sender must remember, a vote, or that it holds entries."""
-        return slot > 0 and m.kind in (Kind.VOTE_REPLY, Kind.APPEND_REPLY) and in_force("promises wait for the disk")
+        return (
+            slot > 0
+            and m.kind in (Kind.VOTE_REPLY, Kind.APPEND_REPLY)
+            and in_force("promises wait for the disk")
+        )
 
     def promises_as_much(self, a: Disk, b: Disk) -> bool:
         """Whether two states of a disk are the same for all that answers promise."""
@@ -461,15 +552,25 @@ class EtcdNodes(Protocol):
         """Whether node n's latest write, or else its disk, holds all that another would."""
         if self.unwritten[n] == 0:
             return self.promises_as_much(self.disk[n], disk)
-        return any(w.node == n and w.slot == self.unwritten[n] and self.promises_as_much(w.disk, disk) for w in self.writes)
+        return any(
+            w.node == n and w.slot == self.unwritten[n] and self.promises_as_much(w.disk, disk)
+            for w in self.writes
+        )
 
     def names(self, config: Config, n: Node) -> bool:
         """Whether n is a voter or a learner, now or when a joint configuration ends."""
-        return n in config.incoming or n in config.outgoing or n in config.learners or n in config.learners_next
+        return (
+            n in config.incoming
+            or n in config.outgoing
+            or n in config.learners
+            or n in config.learners_next
+        )
 
     def first_config(self, n: Node) -> Config:
         """The configuration that node n begins with: a founder knows it already, or is founded with it, and others know of none."""
-        return self.founders if self.founding.last == 0 and self.names(self.founders, n) else nobody()
+        return (
+            self.founders if self.founding.last == 0 and self.names(self.founders, n) else nobody()
+        )
 
     def is_member(self, n: Node, p: Node) -> bool:
         """Whether p is a member in the eyes of node n."""
@@ -485,25 +586,38 @@ class EtcdNodes(Protocol):
 
     def lost(self, n: Node) -> bool:
         """Whether so many are against candidate n that it cannot win."""
-        return not self.suffice(n, (self.config[n].incoming | self.config[n].outgoing) - self.denied[n])
+        return not self.suffice(
+            n, (self.config[n].incoming | self.config[n].outgoing) - self.denied[n]
+        )
 
     def suffice(self, n: Node, members: Set[Node]) -> bool:
         """Whether members decide in the eyes of node n: majorities of both voters' sets of a joint configuration (section 4.3)."""
         config = self.config[n]
-        both = config.outgoing == Set() or is_majority(members, config.outgoing) or not in_force("a joint configuration needs both majorities")
+        both = (
+            config.outgoing == Set()
+            or is_majority(members, config.outgoing)
+            or not in_force("a joint configuration needs both majorities")
+        )
         return is_majority(members, config.incoming) and both
 
     def grants_vote(self, n: Node, m: Message) -> bool:
         """Whether node n votes for the candidate: its vote is free, it knows no leader, and the candidate's log is as up to date (section 3.6.1)."""
         # A second vote in a term could elect a second leader.
-        free = self.vote[n] == m.source or (self.vote[n] is None and self.lead[n] is None) or not in_force("vote once per term")
+        free = (
+            self.vote[n] == m.source
+            or (self.vote[n] is None and self.lead[n] is None)
+            or not in_force("vote once per term")
+        )
         last = self.last_term(n)
         up_to_date = m.log_term > last or (m.log_term == last and m.index >= self.log[n].last)
         return free and (up_to_date or not in_force("candidate's log must be up to date"))
 
     def has_unapplied_change(self, n: Node) -> bool:
         """Whether node n knows a change to be committed and has not applied it."""
-        return any(i > self.applied[n] and i <= self.commit[n] and self.log[n][i].change is not None for i in self.log[n].indices())
+        return any(
+            i > self.applied[n] and i <= self.commit[n] and self.log[n][i].change is not None
+            for i in self.log[n].indices()
+        )
 
     def term_at(self, n: Node, i: Index) -> Term:
         """The term of the entry at a position, 0 before the first."""
@@ -513,6 +627,8 @@ class EtcdNodes(Protocol):
         """The term of the last entry, 0 where there is none."""
         return self.term_at(n, self.log[n].last)
 
-    def message(self, kind: Kind, t: Term, n: Node, p: Node, index: Index, log_term: Term, commit: Index) -> Message:
+    def message(
+        self, kind: Kind, t: Term, n: Node, p: Node, index: Index, log_term: Term, commit: Index
+    ) -> Message:
         """A message without entries that refuses nothing."""
         return Message(kind, t, n, p, index, log_term, nothing(), commit, False, Index(0))

@@ -51,8 +51,14 @@ class EtcdRaft(EtcdReplication):
     def state_machine_safety(self) -> bool:
         """No two nodes have different committed entries at the same index."""
         return all(
-            self.log[n][i] == self.committed[i] for n in Node for i in self.log[n].indices() if i <= self.commit[n] and i <= self.committed.last
-        ) and all(self.commit[n] <= self.committed.last or self.commit[n] <= self.founding.last for n in Node)
+            self.log[n][i] == self.committed[i]
+            for n in Node
+            for i in self.log[n].indices()
+            if i <= self.commit[n] and i <= self.committed.last
+        ) and all(
+            self.commit[n] <= self.committed.last or self.commit[n] <= self.founding.last
+            for n in Node
+        )
 
     @invariant
     def one_vote_per_term(self) -> bool:
@@ -61,18 +67,28 @@ class EtcdRaft(EtcdReplication):
             x.target == y.target
             for x in self.network
             for y in self.network
-            if x.kind == Kind.VOTE_REPLY and y.kind == Kind.VOTE_REPLY and x.source == y.source and x.term == y.term and not x.reject and not y.reject
+            if x.kind == Kind.VOTE_REPLY
+            and y.kind == Kind.VOTE_REPLY
+            and x.source == y.source
+            and x.term == y.term
+            and not x.reject
+            and not y.reject
         )
 
     @invariant
     def commit_within_log(self) -> bool:
         """A node has every entry up to its commit index, and drops only such entries."""
-        return all(self.compacted[n] <= self.commit[n] and self.commit[n] <= self.log[n].last for n in Node)
+        return all(
+            self.compacted[n] <= self.commit[n] and self.commit[n] <= self.log[n].last for n in Node
+        )
 
     @action_property
     def committed_only_grows(self, after: EtcdRaft) -> bool:
         """What leaders have committed stays committed, at its position."""
-        return all(i <= after.committed.last and after.committed[i] == self.committed[i] for i in self.committed.indices())
+        return all(
+            i <= after.committed.last and after.committed[i] == self.committed[i]
+            for i in self.committed.indices()
+        )
 
     # --- What must be possible
 
@@ -99,27 +115,44 @@ class EtcdRaft(EtcdReplication):
     @witness
     def a_conflicting_suffix_is_truncated(self, after: EtcdRaft) -> bool:
         """A follower replaces an entry by the leader's (section 3.5)."""
-        return any(after.log[n].last >= i and after.log[n][i] != self.log[n][i] for n in Node for i in self.log[n].indices())
+        return any(
+            after.log[n].last >= i and after.log[n][i] != self.log[n][i]
+            for n in Node
+            for i in self.log[n].indices()
+        )
 
     @witness
     def a_promise_is_lost_before_it_is_made(self, after: EtcdRaft) -> bool:
         """A node crashes and forgets a vote that it had not sent."""
-        return any(self.term[n] == after.term[n] and self.vote[n] is not None and after.vote[n] is None for n in Node)
+        return any(
+            self.term[n] == after.term[n] and self.vote[n] is not None and after.vote[n] is None
+            for n in Node
+        )
 
     @witness
     def a_write_is_torn(self, after: EtcdRaft) -> bool:
         """A node crashes during a write: some entries are on its disk, but not their term."""
-        return any(self.disk[n].log != after.disk[n].log and after.term[n] < self.term[n] for n in Node)
+        return any(
+            self.disk[n].log != after.disk[n].log and after.term[n] < self.term[n] for n in Node
+        )
 
     @witness
     def a_member_is_removed(self) -> bool:
         """A founding node is no longer a member."""
-        return any(any(p not in c.config.incoming for p in self.founders.incoming) for c in self.configs if c.index > 0)
+        return any(
+            any(p not in c.config.incoming for p in self.founders.incoming)
+            for c in self.configs
+            if c.index > 0
+        )
 
     @witness
     def a_learner_becomes_a_voter(self, after: EtcdRaft) -> bool:
         """A learner becomes a voter."""
-        return any(p in self.config[n].learners and p in after.config[n].incoming for n in Node for p in Node)
+        return any(
+            p in self.config[n].learners and p in after.config[n].incoming
+            for n in Node
+            for p in Node
+        )
 
     @witness
     def a_configuration_is_joint(self) -> bool:
@@ -129,7 +162,12 @@ class EtcdRaft(EtcdReplication):
     @witness
     def a_joint_configuration_ends(self, after: EtcdRaft) -> bool:
         """A node needs only one majority again."""
-        return any(self.config[n].outgoing != Set() and after.config[n].outgoing == Set() and after.applied[n] > self.applied[n] for n in Node)
+        return any(
+            self.config[n].outgoing != Set()
+            and after.config[n].outgoing == Set()
+            and after.applied[n] > self.applied[n]
+            for n in Node
+        )
 
     @witness
     def a_voter_waits_to_be_a_learner(self) -> bool:
@@ -181,12 +219,21 @@ class EtcdRaft(EtcdReplication):
     @constraint
     def one_candidate_per_term(self) -> bool:
         """No split votes; in each term at most one node stands for election."""
-        return all(n == p for n in Node for p in Node if self.term[n] == self.term[p] and self.vote[n] == n and self.vote[p] == p)
+        return all(
+            n == p
+            for n in Node
+            for p in Node
+            if self.term[n] == self.term[p] and self.vote[n] == n and self.vote[p] == p
+        )
 
     @constraint
     def only_full_calls(self) -> bool:
         """Leaders send all entries that they have, or none."""
-        return all(m.entries.last == self.log[m.source].last or m.entries.after == m.entries.last for m in self.queued if m.kind == Kind.APPEND)
+        return all(
+            m.entries.last == self.log[m.source].last or m.entries.after == m.entries.last
+            for m in self.queued
+            if m.kind == Kind.APPEND
+        )
 
     @constraint
     def servers_take_turns(self) -> bool:
@@ -196,7 +243,12 @@ class EtcdRaft(EtcdReplication):
     @constraint
     def disks_are_quick(self) -> bool:
         """A node's writes are on disk before another node takes a step."""
-        return all(n == p or not self.is_busy(p) and self.unwritten[p] == 0 for n in Node if self.unwritten[n] > 0 for p in Node)
+        return all(
+            n == p or not self.is_busy(p) and self.unwritten[p] == 0
+            for n in Node
+            if self.unwritten[n] > 0
+            for p in Node
+        )
 
     def is_busy(self, n: Node) -> bool:
         """Whether node n is in the middle of something, or has made messages that it has not sent."""

@@ -6,7 +6,20 @@ Sections are those of Ongaro's dissertation (2014).
 from __future__ import annotations
 
 from spec.etcd_raft.nodes import EtcdNodes
-from spec.etcd_raft.records import Change, Commitment, Config, ConfigAt, Entry, Kind, Message, Node, Progress, Role, log_of, nothing
+from spec.etcd_raft.records import (
+    Change,
+    Commitment,
+    Config,
+    ConfigAt,
+    Entry,
+    Kind,
+    Message,
+    Node,
+    Progress,
+    Role,
+    log_of,
+    nothing,
+)
 from spec.language import Option, Set, action, first, in_force, require
 from spec.replicated_log import Index, Term
 
@@ -38,7 +51,10 @@ class EtcdReplication(EtcdNodes):
         """Node n ignores a message: a request of an earlier term, or a candidate while it hears from its leader (section 4.2.3)."""
         m = self.handling[n]
         require(m is not None)
-        require(m.term < self.term[n] or (m.term > self.term[n] and m.kind == Kind.VOTE and self.lead[n] is not None))
+        require(
+            m.term < self.term[n]
+            or (m.term > self.term[n] and m.kind == Kind.VOTE and self.lead[n] is not None)
+        )
         self.handling[n] = None
 
     # --- Log replication (section 3.5)
@@ -57,7 +73,9 @@ class EtcdReplication(EtcdNodes):
         """Leader n acknowledges its own entries, once they are on its disk."""
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
-        self.queued |= {self.message(Kind.APPEND_REPLY, self.term[n], n, n, self.log[n].last, Term(0), Index(0))}
+        self.queued |= {
+            self.message(Kind.APPEND_REPLY, self.term[n], n, n, self.log[n].last, Term(0), Index(0))
+        }
 
     @action
     def send_append(self, n: Node, p: Node, last: Index) -> None:
@@ -73,7 +91,20 @@ class EtcdReplication(EtcdNodes):
         require(prev <= last)
         require(last <= self.log[n].last)
         entries = self.log[n].window(prev, last)
-        self.queued |= {Message(Kind.APPEND, self.term[n], n, p, prev, self.term_at(n, prev), entries, self.commit[n], False, Index(0))}
+        self.queued |= {
+            Message(
+                Kind.APPEND,
+                self.term[n],
+                n,
+                p,
+                prev,
+                self.term_at(n, prev),
+                entries,
+                self.commit[n],
+                False,
+                Index(0),
+            )
+        }
         if self.progress[n, p] == Progress.REPLICATE:
             self.next_index[n, p] = last + 1
 
@@ -84,7 +115,17 @@ class EtcdReplication(EtcdNodes):
         require(self.role[n] == Role.LEADER)
         require(p != n)
         require(self.is_member(n, p))
-        self.queued |= {self.message(Kind.HEARTBEAT, self.term[n], n, p, Index(0), Term(0), min(self.match_index[n, p], self.commit[n]))}
+        self.queued |= {
+            self.message(
+                Kind.HEARTBEAT,
+                self.term[n],
+                n,
+                p,
+                Index(0),
+                Term(0),
+                min(self.match_index[n, p], self.commit[n]),
+            )
+        }
 
     @action
     def answer_append(self, n: Node) -> None:
@@ -98,13 +139,34 @@ class EtcdReplication(EtcdNodes):
         self.lead[n] = m.source
         if m.index < self.commit[n]:
             # What is committed agrees with every later leader's log.
-            self.queued |= {self.message(Kind.APPEND_REPLY, self.term[n], n, m.source, self.commit[n], Term(0), Index(0))}
+            self.queued |= {
+                self.message(
+                    Kind.APPEND_REPLY, self.term[n], n, m.source, self.commit[n], Term(0), Index(0)
+                )
+            }
         elif self.follows_on(n, m):
             self.store(n, m)
-            self.queued |= {self.message(Kind.APPEND_REPLY, self.term[n], n, m.source, m.entries.last, Term(0), Index(0))}
+            self.queued |= {
+                self.message(
+                    Kind.APPEND_REPLY, self.term[n], n, m.source, m.entries.last, Term(0), Index(0)
+                )
+            }
         else:
             at = self.guess(n, min(m.index, self.log[n].last), m.log_term)
-            self.queued |= {Message(Kind.APPEND_REPLY, self.term[n], n, m.source, m.index, self.known_term(n, at), nothing(), Index(0), True, at)}
+            self.queued |= {
+                Message(
+                    Kind.APPEND_REPLY,
+                    self.term[n],
+                    n,
+                    m.source,
+                    m.index,
+                    self.known_term(n, at),
+                    nothing(),
+                    Index(0),
+                    True,
+                    at,
+                )
+            }
 
     @action
     def answer_stale(self, n: Node) -> None:
@@ -113,7 +175,9 @@ class EtcdReplication(EtcdNodes):
         require(m is not None)
         require(m.term < self.term[n])
         self.handling[n] = None
-        self.queued |= {self.message(Kind.APPEND_REPLY, self.term[n], n, m.source, Index(0), Term(0), Index(0))}
+        self.queued |= {
+            self.message(Kind.APPEND_REPLY, self.term[n], n, m.source, Index(0), Term(0), Index(0))
+        }
 
     @action
     def answer_heartbeat(self, n: Node) -> None:
@@ -128,7 +192,11 @@ class EtcdReplication(EtcdNodes):
         self.handling[n] = None
         self.lead[n] = m.source
         self.commit[n] = max(self.commit[n], m.commit)
-        self.queued |= {self.message(Kind.HEARTBEAT_REPLY, self.term[n], n, m.source, Index(0), Term(0), Index(0))}
+        self.queued |= {
+            self.message(
+                Kind.HEARTBEAT_REPLY, self.term[n], n, m.source, Index(0), Term(0), Index(0)
+            )
+        }
 
     @action
     def advance_commit(self, n: Node, i: Index) -> None:
@@ -156,7 +224,11 @@ class EtcdReplication(EtcdNodes):
         require(
             self.commit[n] == self.log[n].last
             or not self.agreed(n, self.commit[n] + 1)
-            or all(self.log[n][i].term != self.term[n] or not self.agreed(n, i) for i in self.log[n].indices() if i > self.commit[n])
+            or all(
+                self.log[n][i].term != self.term[n] or not self.agreed(n, i)
+                for i in self.log[n].indices()
+                if i > self.commit[n]
+            )
         )
         self.recount[n] = False
 
@@ -173,7 +245,9 @@ class EtcdReplication(EtcdNodes):
     # --- Members (chapter 4)
 
     @action
-    def propose_change(self, n: Node, voters: Set[Node], learners: Set[Node], removed: Set[Node], joint: bool) -> None:
+    def propose_change(
+        self, n: Node, voters: Set[Node], learners: Set[Node], removed: Set[Node], joint: bool
+    ) -> None:
         """Leader n appends a change of membership."""
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -184,7 +258,9 @@ class EtcdReplication(EtcdNodes):
         # The next change begins where this one ends.
         require(self.may_change(n), rule="one change at a time")
         require(self.config[n].outgoing == Set(), rule="one change at a time")
-        self.log[n] = self.log[n].append(Entry(self.term[n], Change(voters, learners, removed, joint, False)))
+        self.log[n] = self.log[n].append(
+            Entry(self.term[n], Change(voters, learners, removed, joint, False))
+        )
         self.pending_change[n] = self.log[n].last
 
     @action
@@ -195,7 +271,9 @@ class EtcdReplication(EtcdNodes):
         require(self.is_member(n, n))
         require(self.config[n].outgoing != Set())
         require(self.may_change(n), rule="one change at a time")
-        self.log[n] = self.log[n].append(Entry(self.term[n], Change(Set(), Set(), Set(), False, True)))
+        self.log[n] = self.log[n].append(
+            Entry(self.term[n], Change(Set(), Set(), Set(), False, True))
+        )
         self.pending_change[n] = self.log[n].last
 
     @action
@@ -223,8 +301,13 @@ class EtcdReplication(EtcdNodes):
         after = self.changed(self.config[n], change)
         require(after.incoming != Set())
         # Majorities before and after it intersect where one voter comes or goes; founding entries change nothing.
-        moved = (after.incoming - self.config[n].incoming) | (self.config[n].incoming - after.incoming)
-        require(change.joint or i <= self.founding.last or all(p == q for p in moved for q in moved), rule="a simple change concerns one voter")
+        moved = (after.incoming - self.config[n].incoming) | (
+            self.config[n].incoming - after.incoming
+        )
+        require(
+            change.joint or i <= self.founding.last or all(p == q for p in moved for q in moved),
+            rule="a simple change concerns one voter",
+        )
         self.install(n, i, after)
 
     @action
@@ -285,7 +368,20 @@ class EtcdReplication(EtcdNodes):
         self.progress[n, p] = Progress.SNAPSHOT
         self.pending_snapshot[n, p] = last
         self.next_index[n, p] = last + 1
-        self.queued |= {Message(Kind.SNAPSHOT, self.term[n], n, p, Index(0), Term(0), self.log[n].window(Index(0), last), Index(0), False, Index(0))}
+        self.queued |= {
+            Message(
+                Kind.SNAPSHOT,
+                self.term[n],
+                n,
+                p,
+                Index(0),
+                Term(0),
+                self.log[n].window(Index(0), last),
+                Index(0),
+                False,
+                Index(0),
+            )
+        }
 
     @action
     def send_later_snapshot(self, n: Node, m: Message, last: Index) -> None:
@@ -296,7 +392,20 @@ class EtcdReplication(EtcdNodes):
         require(m.entries.last < last)
         # Only what is committed is given to the application.
         require(last <= self.handed_out[n])
-        self.network |= {Message(Kind.SNAPSHOT, m.term, n, m.target, Index(0), Term(0), self.log[n].window(Index(0), last), Index(0), False, Index(0))}
+        self.network |= {
+            Message(
+                Kind.SNAPSHOT,
+                m.term,
+                n,
+                m.target,
+                Index(0),
+                Term(0),
+                self.log[n].window(Index(0), last),
+                Index(0),
+                False,
+                Index(0),
+            )
+        }
 
     @action
     def report_snapshot(self, n: Node, p: Node, arrived: bool) -> None:
@@ -305,7 +414,9 @@ class EtcdReplication(EtcdNodes):
         require(self.role[n] == Role.LEADER)
         require(self.progress[n, p] == Progress.SNAPSHOT)
         self.progress[n, p] = Progress.PROBE
-        self.next_index[n, p] = max(self.match_index[n, p], self.pending_snapshot[n, p] if arrived else Index(0)) + 1
+        self.next_index[n, p] = (
+            max(self.match_index[n, p], self.pending_snapshot[n, p] if arrived else Index(0)) + 1
+        )
         self.pending_snapshot[n, p] = Index(0)
 
     @action
@@ -334,18 +445,30 @@ class EtcdReplication(EtcdNodes):
         require(m.term == self.term[n])
         require(self.role[n] == Role.FOLLOWER)
         # It is not taken over where the log agrees with it, nor by a node that it does not name.
-        require(not self.wants_snapshot(n, m) or any(self.belongs_to(c, m.entries.last, m) and not self.names(c.config, n) for c in self.configs))
+        require(
+            not self.wants_snapshot(n, m)
+            or any(
+                self.belongs_to(c, m.entries.last, m) and not self.names(c.config, n)
+                for c in self.configs
+            )
+        )
         self.handling[n] = None
         self.lead[n] = m.source
         if self.matches_snapshot(n, m):
             self.commit[n] = max(self.commit[n], m.entries.last)
-        self.queued |= {self.message(Kind.APPEND_REPLY, self.term[n], n, m.source, self.commit[n], Term(0), Index(0))}
+        self.queued |= {
+            self.message(
+                Kind.APPEND_REPLY, self.term[n], n, m.source, self.commit[n], Term(0), Index(0)
+            )
+        }
 
     # --- Parts of the steps
 
     def take_in(self, n: Node, m: Message) -> None:
         """Receive a message of the node's own term."""
-        if m.kind == Kind.VOTE or (self.role[n] != Role.LEADER and m.kind in (Kind.APPEND, Kind.HEARTBEAT, Kind.SNAPSHOT)):
+        if m.kind == Kind.VOTE or (
+            self.role[n] != Role.LEADER and m.kind in (Kind.APPEND, Kind.HEARTBEAT, Kind.SNAPSHOT)
+        ):
             self.handling[n] = m
         if m.kind == Kind.VOTE_REPLY and self.role[n] == Role.CANDIDATE:
             # The first answer of a voter counts.
@@ -356,7 +479,11 @@ class EtcdReplication(EtcdNodes):
                     self.granted[n] |= {m.source}
             if self.won(n) or self.lost(n):
                 self.handling[n] = m
-        if m.kind == Kind.APPEND_REPLY and self.role[n] == Role.LEADER and self.is_member(n, m.source):
+        if (
+            m.kind == Kind.APPEND_REPLY
+            and self.role[n] == Role.LEADER
+            and self.is_member(n, m.source)
+        ):
             if m.reject:
                 self.back_off(n, m.source, m)
             else:
@@ -372,7 +499,10 @@ class EtcdReplication(EtcdNodes):
         if moved or probed:
             self.recount[n] = True
             # From here on the entries behind it are at hand.
-            if self.progress[n, p] == Progress.PROBE or (self.progress[n, p] == Progress.SNAPSHOT and self.compacted[n] <= self.match_index[n, p]):
+            if self.progress[n, p] == Progress.PROBE or (
+                self.progress[n, p] == Progress.SNAPSHOT
+                and self.compacted[n] <= self.match_index[n, p]
+            ):
                 self.progress[n, p] = Progress.REPLICATE
                 self.next_index[n, p] = self.match_index[n, p] + 1
                 self.pending_snapshot[n, p] = Index(0)
@@ -389,19 +519,27 @@ class EtcdReplication(EtcdNodes):
 
     def store(self, n: Node, m: Message) -> None:
         """Take over the entries of an AppendEntries and what it says to be committed (section 3.5)."""
-        new = first(i for i in m.entries.indices() if i > self.log[n].last or self.log[n][i].term != m.entries[i].term)
+        new = first(
+            i
+            for i in m.entries.indices()
+            if i > self.log[n].last or self.log[n][i].term != m.entries[i].term
+        )
         if new is not None:
             # What is committed is never replaced.
             require(new > self.commit[n])
             self.log[n] = self.log[n].splice(new, m.entries)
         # Beyond the last entry that the AppendEntries covers, the log may still differ from the leader's.
-        covered = m.entries.last if in_force("clamp the leader's commit index") else self.log[n].last
+        covered = (
+            m.entries.last if in_force("clamp the leader's commit index") else self.log[n].last
+        )
         self.commit[n] = max(self.commit[n], min(m.commit, covered))
 
     def install(self, n: Node, i: Index, after: Config) -> None:
         """Put a configuration in force at node n; a leader forgets removed members and begins to probe new ones."""
         # All nodes apply the same; founding entries are applied a second time, on top of the founders.
-        require(i <= self.founding.last or all(c.index != i or c.config == after for c in self.configs))
+        require(
+            i <= self.founding.last or all(c.index != i or c.config == after for c in self.configs)
+        )
         if self.role[n] == Role.LEADER:
             for p in Node:
                 if self.names(after, p):
@@ -427,29 +565,46 @@ class EtcdReplication(EtcdNodes):
         """Whether node n holds the entry before those of an AppendEntries."""
         # A log has no gaps, whatever the rules.
         gapless = m.index <= self.log[n].last
-        return gapless and (self.term_at(n, m.index) == m.log_term or not in_force("AppendEntries consistency check"))
+        return gapless and (
+            self.term_at(n, m.index) == m.log_term
+            or not in_force("AppendEntries consistency check")
+        )
 
     def wants_snapshot(self, n: Node, m: Message) -> bool:
         """Whether follower n has to replace its log by the snapshot that it has received."""
-        timely = m.kind == Kind.SNAPSHOT and m.term == self.term[n] and self.role[n] == Role.FOLLOWER
+        timely = (
+            m.kind == Kind.SNAPSHOT and m.term == self.term[n] and self.role[n] == Role.FOLLOWER
+        )
         return timely and m.entries.last > self.commit[n] and not self.matches_snapshot(n, m)
 
     def matches_snapshot(self, n: Node, m: Message) -> bool:
         """Whether node n holds the last entry of a snapshot."""
-        return m.entries.last <= self.log[n].last and self.term_at(n, m.entries.last) == m.entries[m.entries.last].term
+        return (
+            m.entries.last <= self.log[n].last
+            and self.term_at(n, m.entries.last) == m.entries[m.entries.last].term
+        )
 
     def belongs_to(self, c: ConfigAt, last: Index, m: Message) -> bool:
         """Whether a configuration is that of the snapshot's last position."""
-        return c.index <= last and all(i <= c.index or m.entries[i].change is None for i in m.entries.indices())
+        return c.index <= last and all(
+            i <= c.index or m.entries[i].change is None for i in m.entries.indices()
+        )
 
     def next_change(self, n: Node) -> Option[Index]:
         """The next change in node n's log that it has not applied."""
-        return first(i for i in self.log[n].indices() if i > self.applied[n] and self.log[n][i].change is not None)
+        return first(
+            i
+            for i in self.log[n].indices()
+            if i > self.applied[n] and self.log[n][i].change is not None
+        )
 
     def may_change(self, n: Node) -> bool:
         """Whether leader n has applied all that may be a change."""
         return self.pending_change[n] <= self.handed_out[n] and not any(
-            i > self.applied[n] and i <= self.pending_change[n] and self.log[n][i].change is not None for i in self.log[n].indices()
+            i > self.applied[n]
+            and i <= self.pending_change[n]
+            and self.log[n][i].change is not None
+            for i in self.log[n].indices()
         )
 
     def changed(self, config: Config, change: Change) -> Config:

@@ -29,11 +29,21 @@ from spec.language.types import (
 from spec.language.values import Ordered, Position, Sort
 
 _WRITE = "use bool, a sort, an enumeration, a @record, Option, Set, Seq, Window or Map"
-_INSTEAD = {dict: "Map[K, V]", list: "Seq[Index, T]", tuple: "a @record", set: "Set[T]", frozenset: "Set[T]"}
+_INSTEAD = {
+    dict: "Map[K, V]",
+    list: "Seq[Index, T]",
+    tuple: "a @record",
+    set: "Set[T]",
+    frozenset: "Set[T]",
+}
 _EXAMPLES = {Sort: "Node", Ordered: "Term", Position: "Index"}
 
 _KINDS: dict[Any, str] = {values.Volatile: "volatile", values.History: "history"}
-_FAULTS: dict[Any, str] = {values.Lossy: "loss", values.Duplicating: "duplication", values.Reordering: "reordering"}
+_FAULTS: dict[Any, str] = {
+    values.Lossy: "loss",
+    values.Duplicating: "duplication",
+    values.Reordering: "reordering",
+}
 _CHANNELS = "Channels[Node, Message] for a channel to each node, or Channels[tuple[Node, Node], Message] for one from each node to each"
 
 
@@ -56,9 +66,15 @@ def read_variable(source: Source, node: ast.expr) -> tuple[str, Type, tuple[str,
         faults.add(head)
         node = node.slice
     if isinstance(node, ast.Subscript) and _resolve(source, node.value) is values.Channels:
-        return kind, _channels(source, node), tuple(name for mark, name in _FAULTS.items() if mark in faults)
+        return (
+            kind,
+            _channels(source, node),
+            tuple(name for mark, name in _FAULTS.items() if mark in faults),
+        )
     if faults:
-        source.error(node, f"only channels have faults, got `{ast.unparse(node)}`", f"write {_CHANNELS}")
+        source.error(
+            node, f"only channels have faults, got `{ast.unparse(node)}`", f"write {_CHANNELS}"
+        )
     return kind, read_type(source, node), ()
 
 
@@ -75,10 +91,17 @@ def read_type(source: Source, node: ast.expr) -> Type:
     match node:
         case ast.Constant(value=str(text)):
             return read_type(source, _quoted(source, node, text))
-        case ast.BinOp(left=of, op=ast.BitOr(), right=ast.Constant(value=None)) | ast.BinOp(left=ast.Constant(value=None), op=ast.BitOr(), right=of):
+        case (
+            ast.BinOp(left=of, op=ast.BitOr(), right=ast.Constant(value=None))
+            | ast.BinOp(left=ast.Constant(value=None), op=ast.BitOr(), right=of)
+        ):
             return _option(source, of)
         case ast.BinOp(op=ast.BitOr()):
-            _refuse(source, node, "declare a variable for each kind, or one @record with an enumeration for its kind")
+            _refuse(
+                source,
+                node,
+                "declare a variable for each kind, or one @record with an enumeration for its kind",
+            )
         case ast.Subscript(value=head, slice=argument):
             return _generic(source, node, _resolve(source, head), argument)
         case ast.Name() | ast.Attribute():
@@ -89,7 +112,11 @@ def read_type(source: Source, node: ast.expr) -> Type:
 
 def read_value_type(source: Source, node: ast.expr) -> Type:
     """The type of a helper's parameter or result: a variable's type, or `int` for a plain number."""
-    return INT if isinstance(node, ast.Name) and _resolve(source, node) is int else read_type(source, node)
+    return (
+        INT
+        if isinstance(node, ast.Name) and _resolve(source, node) is int
+        else read_type(source, node)
+    )
 
 
 def _refuse(source: Source, node: ast.AST, instead: str = _WRITE) -> NoReturn:
@@ -110,17 +137,23 @@ def _quoted(source: Source, node: ast.expr, text: str) -> ast.expr:
 def _part(source: Source, node: ast.expr) -> Type:
     """A type within another one. A set is allowed there only if each possible member can have a bit of its own."""
     found = read_type(source, node)
-    if isinstance(found, SetType) and not (isinstance(found.of, (SortType, EnumType)) or found.of == BOOL):
+    if isinstance(found, SetType) and not (
+        isinstance(found.of, (SortType, EnumType)) or found.of == BOOL
+    ):
         instead = "such a set must be a variable, or the value type of a map"
         if keys := _fields_as_keys(found.of):
-            instead = f"write Map[{keys}, bool], which says of each {found.of} whether it is a member"
+            instead = (
+                f"write Map[{keys}, bool], which says of each {found.of} whether it is a member"
+            )
         source.error(node, f"`{found}` is inside another type", instead)
     return found
 
 
 def _fields_as_keys(type_: Type) -> str:
     """The keys of a map that stand for the fields of a record; empty if there are none."""
-    if not isinstance(type_, RecordType) or not all(isinstance(t, (SortType, EnumType)) for _, t in type_.fields):
+    if not isinstance(type_, RecordType) or not all(
+        isinstance(t, (SortType, EnumType)) for _, t in type_.fields
+    ):
         return ""
     keys = ", ".join(str(t) for _, t in type_.fields)
     return f"tuple[{keys}]" if len(type_.fields) > 1 else keys
@@ -150,7 +183,11 @@ def _generic(source: Source, node: ast.Subscript, head: Any, argument: ast.expr)
     if head in (values.Seq, values.Window) and len(parts) == 2:
         index = read_type(source, parts[0])
         if not (isinstance(index, SortType) and index.position):
-            source.error(parts[0], f"`{index}` cannot be the index of a sequence", "declare `class Index(Position)` and write Seq[Index, T]")
+            source.error(
+                parts[0],
+                f"`{index}` cannot be the index of a sequence",
+                "declare `class Index(Position)` and write Seq[Index, T]",
+            )
         of = _part(source, parts[1])
         return SeqType(index, of) if head is values.Seq else WindowType(index, of)
     if head is values.Map and len(parts) == 2:
@@ -161,7 +198,11 @@ def _generic(source: Source, node: ast.Subscript, head: Any, argument: ast.expr)
 
 
 def _map_keys(source: Source, node: ast.expr) -> tuple[KeyType, ...]:
-    tuple_key = isinstance(node, ast.Subscript) and isinstance(node.slice, ast.Tuple) and _resolve(source, node.value) is tuple
+    tuple_key = (
+        isinstance(node, ast.Subscript)
+        and isinstance(node.slice, ast.Tuple)
+        and _resolve(source, node.value) is tuple
+    )
     parts = node.slice.elts if tuple_key else [node]  # type: ignore[attr-defined]  # checked in the line above
     keys = []
     for part in parts:
@@ -170,7 +211,9 @@ def _map_keys(source: Source, node: ast.expr) -> tuple[KeyType, ...]:
             instead = "write Map[Node, T], or Map[tuple[Node, Node], T] for two keys"
             if fields := _fields_as_keys(key):
                 instead = f"use its fields as keys: Map[{fields}, T]"
-            source.error(part, f"the key of a map must be a sort or an enumeration, got `{key}`", instead)
+            source.error(
+                part, f"the key of a map must be a sort or an enumeration, got `{key}`", instead
+            )
         keys.append(key)
     return tuple(keys)
 
@@ -182,12 +225,20 @@ def _resolve(source: Source, node: ast.expr) -> Any:
                 return source.names[name]
             if isinstance(getattr(builtins, name, None), type):
                 return getattr(builtins, name)
-            source.error(node, f"unknown name `{name}`", nearest_or(name, source.names, "define or import it above the protocol"))
+            source.error(
+                node,
+                f"unknown name `{name}`",
+                nearest_or(name, source.names, "define or import it above the protocol"),
+            )
         case ast.Attribute(value=value, attr=attr):
             owner = _resolve(source, value)
             if hasattr(owner, attr):
                 return getattr(owner, attr)
-            source.error(node, f"unknown name `{ast.unparse(node)}`", nearest_or(attr, dir(owner), "check its spelling"))
+            source.error(
+                node,
+                f"unknown name `{ast.unparse(node)}`",
+                nearest_or(attr, dir(owner), "check its spelling"),
+            )
         case _:
             _refuse(source, node)
 
@@ -198,25 +249,45 @@ def type_of_class(source: Source, node: ast.AST, cls: Any) -> Type:
         return BOOL
     if cls in (int, float):
         source.error(
-            node, f"`{cls.__name__}` has no bound", "declare `class Term(Ordered)` and write its elements as Term(0); for a fixed number, use `Constant`"
+            node,
+            f"`{cls.__name__}` has no bound",
+            "declare `class Term(Ordered)` and write its elements as Term(0); for a fixed number, use `Constant`",
         )
     if cls is str:
-        source.error(node, "`str` has no bound", "declare an enumeration, or `class Value(Sort)`; the scope sets how many elements it has")
+        source.error(
+            node,
+            "`str` has no bound",
+            "declare an enumeration, or `class Value(Sort)`; the scope sets how many elements it has",
+        )
     if cls in _INSTEAD:
         _refuse(source, node, f"use {_INSTEAD[cls]}")
     if isinstance(cls, type) and issubclass(cls, (Sort, Ordered)):
         if cls in (Sort, Ordered, Position):
-            source.error(node, f"`{cls.__name__}` is the base class of sorts, not a sort", f"declare your own: `class {_EXAMPLES[cls]}({cls.__name__})`")
+            source.error(
+                node,
+                f"`{cls.__name__}` is the base class of sorts, not a sort",
+                f"declare your own: `class {_EXAMPLES[cls]}({cls.__name__})`",
+            )
         return SortType(cls)
     if isinstance(cls, type) and issubclass(cls, enum.Enum):
         if not cls.__members__:
-            source.error(node, f"the enumeration `{cls.__name__}` has no members", "add at least one")
+            source.error(
+                node, f"the enumeration `{cls.__name__}` has no members", "add at least one"
+            )
         if len(cls.__members__) != len(cls):
-            source.error(node, f"two members of the enumeration `{cls.__name__}` have the same value", "give each member its own")
+            source.error(
+                node,
+                f"two members of the enumeration `{cls.__name__}` have the same value",
+                "give each member its own",
+            )
         return EnumType(cls.__name__, tuple(cls.__members__), cls)
     if isinstance(cls, type) and dataclasses.is_dataclass(cls):
         if cls in _open:
-            source.error(node, f"the record `{cls.__name__}` contains itself", "use an element of a sort to refer to another record")
+            source.error(
+                node,
+                f"the record `{cls.__name__}` contains itself",
+                "use an element of a sort to refer to another record",
+            )
         _open.append(cls)
         try:
             return _read_record(cls)
@@ -233,14 +304,28 @@ _open: list[type] = []
 def _read_record(cls: type) -> RecordType:
     text = class_text(cls)
     source, tree = text.source, text.tree
-    if not getattr(cls, "__dataclass_params__").frozen or any(dataclasses.is_dataclass(base) for base in cls.__mro__[1:]):  # noqa: B009  # unknown to type checkers
-        source.error(tree, f"`{cls.__name__}` is a dataclass, not a record", "decorate it with @record alone, and give it no base class")
+    if not getattr(cls, "__dataclass_params__").frozen or any(
+        dataclasses.is_dataclass(base) for base in cls.__mro__[1:]
+    ):  # noqa: B009  # unknown to type checkers
+        source.error(
+            tree,
+            f"`{cls.__name__}` is a dataclass, not a record",
+            "decorate it with @record alone, and give it no base class",
+        )
     fields: list[tuple[str, Type]] = []
     for item in tree.body:
         if isinstance(item, ast.AnnAssign) and isinstance(item.target, ast.Name):
             if item.value is not None:
-                source.error(item, f"the field `{item.target.id}` has a default value", "remove it, and pass every field where you create the record")
+                source.error(
+                    item,
+                    f"the field `{item.target.id}` has a default value",
+                    "remove it, and pass every field where you create the record",
+                )
             fields.append((item.target.id, _part(source, item.annotation)))
     if not fields:
-        source.error(tree, f"the record `{cls.__name__}` has no fields", "add one, or use a bool or an enumeration instead")
+        source.error(
+            tree,
+            f"the record `{cls.__name__}` has no fields",
+            "add one, or use a bool or an enumeration instead",
+        )
     return RecordType(cls.__name__, tuple(fields), cls)

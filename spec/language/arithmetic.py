@@ -47,11 +47,15 @@ class Arithmetic(Binders):
         if is_ordered(left.type) and operator in ("+", "-"):
             if is_ordered(by.type) and by.type != left.type:
                 instead = f"write int({ast.unparse(node.right)}) if you mean its number"
-                self.source.error(node, f"`{ast.unparse(node)}` combines {left.type} and {by.type}", instead)
+                self.source.error(
+                    node, f"`{ast.unparse(node)}` combines {left.type} and {by.type}", instead
+                )
             return self._shifted(node, left, operator, right)
         if operator in ("//", "%"):
             self._check_division(node, left, right, expected)
-        return ir.Arithmetic(type=INT, operator=operator, left=self.number(node.left, left), right=right)
+        return ir.Arithmetic(
+            type=INT, operator=operator, left=self.number(node.left, left), right=right
+        )
 
     def _set_operation(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
         operator = SET_OPERATORS.get(type(node.op))
@@ -59,11 +63,21 @@ class Arithmetic(Binders):
             self._refuse_arithmetic(node)
         left = self.parse(node.left, expected)
         if not isinstance(left.type, SetType):
-            self.source.error(node, f"`{operator}` combines only sets, got `{ast.unparse(node.left)}` of type {left.type}", REFERENCE)
-        return ir.SetOperation(type=left.type, operator=operator, left=left, right=self.parse(node.right, left.type))
+            self.source.error(
+                node,
+                f"`{operator}` combines only sets, got `{ast.unparse(node.left)}` of type {left.type}",
+                REFERENCE,
+            )
+        return ir.SetOperation(
+            type=left.type, operator=operator, left=left, right=self.parse(node.right, left.type)
+        )
 
     def _refuse_arithmetic(self, node: ast.expr) -> NoReturn:
-        self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", "numbers have only +, -, *, // and %")
+        self.source.error(
+            node,
+            f"`{ast.unparse(node)}` is not allowed in a spec",
+            "numbers have only +, -, *, // and %",
+        )
 
     def _joined(self, node: ast.BinOp, left: ir.Expr, type_: SeqType) -> ir.Expr:
         """One sequence after another."""
@@ -71,7 +85,9 @@ class Arithmetic(Binders):
         self._shown_before(node.left, left, right)
         if not self.env.in_action:
             found = f"a property cannot use `{ast.unparse(node)}`, which may exceed the scope"
-            self.source.error(node, found, "join the sequences in an action, or compare their entries")
+            self.source.error(
+                node, found, "join the sequences in an action, or compare their entries"
+            )
         return ir.Concat(type=type_, left=left, right=right)
 
     def _UnaryOp(self, node: ast.UnaryOp, expected: Type | None) -> ir.Expr:
@@ -80,7 +96,12 @@ class Arithmetic(Binders):
         if not isinstance(node.op, ast.USub):
             self._refuse_arithmetic(node)
         zero = ir.Const(type=INT, value=0)
-        return ir.Arithmetic(type=INT, operator="-", left=zero, right=self.number(node.operand, self.parse(node.operand)))
+        return ir.Arithmetic(
+            type=INT,
+            operator="-",
+            left=zero,
+            right=self.number(node.operand, self.parse(node.operand)),
+        )
 
     def _shifted(self, node: ast.BinOp, of: ir.Expr, operator: str, by: ir.Expr) -> ir.Expr:
         """The element that is a number away from another one."""
@@ -89,60 +110,121 @@ class Arithmetic(Binders):
             found = ir.Neighbour(type=of.type, of=of, by=1 if operator == "+" else -1)
         if not self.env.in_action and ir.may_leave_scope(found) and not ir.may_leave_scope(of, by):
             instead = f"write int({ast.unparse(node.left)}) {operator} {in_sum(node.right)}, a plain number without a bound"
-            self.source.error(node, f"a property cannot use `{ast.unparse(node)}`, which may exceed the scope", instead)
+            self.source.error(
+                node,
+                f"a property cannot use `{ast.unparse(node)}`, which may exceed the scope",
+                instead,
+            )
         return found
 
-    def _check_division(self, node: ast.BinOp, left: ir.Expr, right: ir.Expr, expected: Type | None) -> None:
+    def _check_division(
+        self, node: ast.BinOp, left: ir.Expr, right: ir.Expr, expected: Type | None
+    ) -> None:
         """Refuse a divisor that may be 0, and a remainder that would never come round."""
-        if not (isinstance(right, ir.SortSize) or (isinstance(right, ir.Const) and isinstance(right.value, int) and right.value > 0)):
+        if not (
+            isinstance(right, ir.SortSize)
+            or (isinstance(right, ir.Const) and isinstance(right.value, int) and right.value > 0)
+        ):
             text = ast.unparse(node.right)
             self.source.error(
-                node.right, f"the divisor `{text}` may be 0", "divide by a positive number that is written out, by a constant of the module, or by len(Node)"
+                node.right,
+                f"the divisor `{text}` may be 0",
+                "divide by a positive number that is written out, by a constant of the module, or by len(Node)",
             )
-        if isinstance(left, (ir.Neighbour, ir.Shift)) and ir.may_leave_scope(left) and isinstance(node.left, ast.BinOp):
+        if (
+            isinstance(left, (ir.Neighbour, ir.Shift))
+            and ir.may_leave_scope(left)
+            and isinstance(node.left, ast.BinOp)
+        ):
             inner, sign = node.left, _ARITHMETIC[type(node.left.op)]
             text = f"(int({ast.unparse(inner.left)}) {sign} {in_sum(inner.right)})"
             instead = f"write {text}, a plain number without a bound"
             if expected == left.type:
                 instead = f"write {expected}(0) + {text} {_ARITHMETIC[type(node.op)]} {ast.unparse(node.right)}"
-            if isinstance(left, ir.Neighbour) and isinstance(node.op, ast.Mod) and right == ir.SortSize(type=INT, of=left.type):
+            if (
+                isinstance(left, ir.Neighbour)
+                and isinstance(node.op, ast.Mod)
+                and right == ir.SortSize(type=INT, of=left.type)
+            ):
                 instead = f"write next_in_ring({ast.unparse(inner.left)})"
-            self.source.error(node.left, f"`{ast.unparse(inner)}` leaves the scope after the last element, before the division", instead)
+            self.source.error(
+                node.left,
+                f"`{ast.unparse(inner)}` leaves the scope after the last element, before the division",
+                instead,
+            )
 
     def _in_ring(self, node: ast.Call, operator: str) -> ir.Expr:
         """`next_in_ring(n)` is `Node(0) + (int(n) + 1) % len(Node)`."""
-        (argument,) = self._plain_arguments(node, 1, "an element of an ordered sort", f"{ast.unparse(node.func)}(n)")
+        (argument,) = self._plain_arguments(
+            node, 1, "an element of an ordered sort", f"{ast.unparse(node.func)}(n)"
+        )
         of, place = self.value(argument), self.source.place(node)
         if not is_ordered(of.type):
-            self.source.error(argument, f"values of type {of.type} form no ring", "a ring needs an ordered sort: `class Node(Ordered)`")
-        moved = ir.Arithmetic(type=INT, operator=operator, left=self.number(argument, of), right=ir.Const(type=INT, value=1), place=place)
-        wrapped = ir.Arithmetic(type=INT, operator="%", left=moved, right=ir.SortSize(type=INT, of=of.type, place=place), place=place)
-        return ir.Shift(type=of.type, of=ir.Const(type=of.type, value=0), operator="+", by=wrapped, place=place)
+            self.source.error(
+                argument,
+                f"values of type {of.type} form no ring",
+                "a ring needs an ordered sort: `class Node(Ordered)`",
+            )
+        moved = ir.Arithmetic(
+            type=INT,
+            operator=operator,
+            left=self.number(argument, of),
+            right=ir.Const(type=INT, value=1),
+            place=place,
+        )
+        wrapped = ir.Arithmetic(
+            type=INT,
+            operator="%",
+            left=moved,
+            right=ir.SortSize(type=INT, of=of.type, place=place),
+            place=place,
+        )
+        return ir.Shift(
+            type=of.type, of=ir.Const(type=of.type, value=0), operator="+", by=wrapped, place=place
+        )
 
     def _len(self, node: ast.Call) -> ir.Expr:
-        (argument,) = self._plain_arguments(node, 1, "a set, a sequence or a sort", "len(self.votes)")
+        (argument,) = self._plain_arguments(
+            node, 1, "a set, a sequence or a sort", "len(self.votes)"
+        )
         if isinstance(cls := self._global(argument), type):
             sort = type_of_class(self.source, argument, cls)
             if isinstance(sort, EnumType):
                 return ir.Const(type=INT, value=len(sort.members))
             if not isinstance(sort, SortType):
-                self.source.error(argument, f"`len` cannot count `{sort}`", "write the len of a set, a sequence or a sort")
+                self.source.error(
+                    argument,
+                    f"`len` cannot count `{sort}`",
+                    "write the len of a set, a sequence or a sort",
+                )
             return ir.SortSize(type=INT, of=sort)
         if fixed := self.fixed.collection(argument):
             return self.fixed.size(fixed)
         of = self.value(argument)
         if not isinstance(of.type, (SetType, SeqType, WindowType)):
-            self.source.error(argument, f"`{ast.unparse(argument)}` has type {of.type}, so it has no length", "write the len of a set, a sequence or a sort")
+            self.source.error(
+                argument,
+                f"`{ast.unparse(argument)}` has type {of.type}, so it has no length",
+                "write the len of a set, a sequence or a sort",
+            )
         return self.size_of(of, self.source.place(node))
 
     def _int(self, node: ast.Call) -> ir.Expr:
-        (argument,) = self._plain_arguments(node, 1, "an element of an ordered sort", "int(self.term[n])")
+        (argument,) = self._plain_arguments(
+            node, 1, "an element of an ordered sort", "int(self.term[n])"
+        )
         return self.number(argument, self.parse(argument))
 
-    def _plain_arguments(self, node: ast.Call, number: int, what: str, example: str) -> list[ast.expr]:
+    def _plain_arguments(
+        self, node: ast.Call, number: int, what: str, example: str
+    ) -> list[ast.expr]:
         """The arguments of a function that takes a fixed number of them, by position."""
         if len(node.args) != number or node.keywords:
-            self.source.error(node, f"`{ast.unparse(node.func)}` takes {what}, got {self._given(node)}", f"write {example}")
+            self.source.error(
+                node,
+                f"`{ast.unparse(node.func)}` takes {what}, got {self._given(node)}",
+                f"write {example}",
+            )
         return node.args
 
     @staticmethod

@@ -42,7 +42,11 @@ class Binders(Comparisons):
         """An element of a new set."""
         found = self.kept(node, wanted)
         if found.type == INT:
-            self.source.error(node, f"a set cannot hold the plain number `{ast.unparse(node)}`", "write x in (1, 2), or use elements: Term(1)")
+            self.source.error(
+                node,
+                f"a set cannot hold the plain number `{ast.unparse(node)}`",
+                "write x in (1, 2), or use elements: Term(1)",
+            )
         return found
 
     # --- binders
@@ -87,10 +91,18 @@ class Binders(Comparisons):
         """What a bound variable ranges over, and its type."""
         if fixed := self.fixed.collection(node):
             return self.fixed.domain(fixed)
-        if isinstance(node, ast.Name) and node.id in self.source.names and self._global(node) is not None:
+        if (
+            isinstance(node, ast.Name)
+            and node.id in self.source.names
+            and self._global(node) is not None
+        ):
             type_ = type_of_class(self.source, node, self.source.names[node.id])
             if isinstance(type_, RecordType):
-                self.source.error(node, f"`for ... in {type_}` would go through all possible records", "go through a set of them: `for m in self.sent`")
+                self.source.error(
+                    node,
+                    f"`for ... in {type_}` would go through all possible records",
+                    "go through a set of them: `for m in self.sent`",
+                )
             return ir.SortDomain(type_), type_
         if isinstance(node, ast.Call):
             if self._global(node.func) is values.quorums:
@@ -103,25 +115,43 @@ class Binders(Comparisons):
                     self.source.error(node, "`subsets` takes one sort", "write subsets(Node)")
                 of = read_type(self.source, node.args[0])
                 if not isinstance(of, SortType):
-                    self.source.error(node, f"`{of}` is not a sort", "write subsets(Node), and filter them: `for q in subsets(Node) if q <= self.members`")
+                    self.source.error(
+                        node,
+                        f"`{of}` is not a sort",
+                        "write subsets(Node), and filter them: `for q in subsets(Node) if q <= self.members`",
+                    )
                 return ir.SubsetDomain(of), SetType(of)
             if isinstance(node.func, ast.Attribute) and node.func.attr == "indices":
                 sequence = self.value(node.func.value)
                 if isinstance(sequence.type, (SeqType, WindowType)):
                     return ir.IndexDomain(sequence), sequence.type.index
             if isinstance(node.func, ast.Name) and node.func.id == "range":
-                self.source.error(node, "a spec cannot use `range`", "go through an ordered sort, with a condition: `for i in Index if i <= last`")
+                self.source.error(
+                    node,
+                    "a spec cannot use `range`",
+                    "go through an ordered sort, with a condition: `for i in Index if i <= last`",
+                )
         if isinstance(node, ast.Subscript) and self._global(node.value) is frozenset:
-            self.source.error(node, f"`for` cannot go through the type `{ast.unparse(node)}`", f"write subsets({ast.unparse(node.slice)})")
+            self.source.error(
+                node,
+                f"`for` cannot go through the type `{ast.unparse(node)}`",
+                f"write subsets({ast.unparse(node.slice)})",
+            )
         members = self.parse(node)
         if isinstance(members.type, SetType):
             return ir.SetDomain(members), members.type.of
         if isinstance(members.type, (SeqType, WindowType)):
             return ir.IndexDomain(members), members.type.index
         self.source.error(
-            node, f"`for` cannot go through `{ast.unparse(node)}` of type {members.type}", "use a sort, a set, a sequence, quorums(Node) or subsets(Node)"
+            node,
+            f"`for` cannot go through `{ast.unparse(node)}` of type {members.type}",
+            "use a sort, a set, a sequence, quorums(Node) or subsets(Node)",
         )
 
 
 def _asks_for_indices(node: ast.expr) -> bool:
-    return isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.func.attr == "indices"
+    return (
+        isinstance(node, ast.Call)
+        and isinstance(node.func, ast.Attribute)
+        and node.func.attr == "indices"
+    )

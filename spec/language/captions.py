@@ -36,14 +36,27 @@ def _check(source: Source, tree: ast.FunctionDef, decorator: ast.expr, text: str
     try:
         parts = _parse(text)
     except SyntaxError as error:
-        source.error(decorator, f"the caption of `{tree.name}` is not the text of an f-string: {error.msg}", _INSTEAD)
+        source.error(
+            decorator,
+            f"the caption of `{tree.name}` is not the text of an f-string: {error.msg}",
+            _INSTEAD,
+        )
     named = [n for n in ast.walk(parts) if isinstance(n, ast.Name)]
     arguments = [a.arg for a in tree.args.args]
-    known = {*arguments, *source.names, *vars(builtins), *(n.id for n in named if isinstance(n.ctx, ast.Store))}
+    known = {
+        *arguments,
+        *source.names,
+        *vars(builtins),
+        *(n.id for n in named if isinstance(n.ctx, ast.Store)),
+    }
     for name in named:
         if name.id not in known:
             own = ", ".join(arguments)
-            source.error(decorator, f"the caption of `{tree.name}` names `{name.id}`", f"its arguments are {own}{did_you_mean(name.id, arguments)}")
+            source.error(
+                decorator,
+                f"the caption of `{tree.name}` names `{name.id}`",
+                f"its arguments are {own}{did_you_mean(name.id, arguments)}",
+            )
 
 
 @functools.lru_cache(maxsize=256)

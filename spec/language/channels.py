@@ -44,7 +44,12 @@ def add_faults(cls: type, variable: ir.Variable) -> Iterator[Definition]:
     """Give a protocol class one action for each fault of a variable's channels. Yields their definitions, for the parser."""
     keys = ["sender", "receiver"][-len(variable.keys) :]
     sorts = {key.title(): type_.cls for key, type_ in zip(keys, variable.keys, strict=True)}
-    names = {**vars(values), **sorts, "__name__": cls.__module__, "action": lambda _: lambda method: method}
+    names = {
+        **vars(values),
+        **sorts,
+        "__name__": cls.__module__,
+        "action": lambda _: lambda method: method,
+    }
     for fault in variable.faults:
         text = _ACTIONS[fault].format(
             name=variable.name,
@@ -60,7 +65,9 @@ def add_faults(cls: type, variable: ir.Variable) -> Iterator[Definition]:
         for owner in cls.__mro__:
             if tree.name in vars(owner) and not is_generated(vars(owner)[tree.name]):
                 place = class_text(owner).place_of(tree.name)
-                raise place.error(f"a fault of `{variable.name}` already has the name `{tree.name}`; choose another name")
+                raise place.error(
+                    f"a fault of `{variable.name}` already has the name `{tree.name}`; choose another name"
+                )
         setattr(cls, tree.name, generated(names[tree.name]))
         definition = read_function(names[tree.name], tree.name)
         definition.owner, definition.mark = cls, Mark("action")

@@ -15,18 +15,26 @@ def check_protocol(protocol: ir.ProtocolIR) -> None:
     for item in ir.walk_all((*protocol.init.parameters, *protocol.init.body)):
         if isinstance(item, ir.Read):
             if protocol.variable(item.variable).channels:
-                raise item.place.error(f"`init` cannot use the channels `{item.variable}`, which are empty at first; send in an action")
-            raise item.place.error(f"`init` cannot read `self.{item.variable}`; write the initial value itself")
+                raise item.place.error(
+                    f"`init` cannot use the channels `{item.variable}`, which are empty at first; send in an action"
+                )
+            raise item.place.error(
+                f"`init` cannot read `self.{item.variable}`; write the initial value itself"
+            )
     assigned = _assigned(protocol.init.body)
     if unset := [v for v in protocol.variables if v.name not in assigned]:
-        message = "`init` does not set the variable `{0}`; add `self.{0} = ...` to it, outside any `if`"
+        message = (
+            "`init` does not set the variable `{0}`; add `self.{0} = ...` to it, outside any `if`"
+        )
         raise SpecError.of(v.place.error(message.format(v.name)) for v in unset)
     history = {v.name for v in protocol.variables if v.kind == "history"}
     if history:
         for action in protocol.actions:
             for binder in action.parameters:
                 if found := _reads(binder.domain, history, set()):
-                    raise action.place.error(f"the parameter `{binder.name}` is taken from the history variable `{found}`; {_ACTIONS}")
+                    raise action.place.error(
+                        f"the parameter `{binder.name}` is taken from the history variable `{found}`; {_ACTIONS}"
+                    )
             _check_history(action.body, history, ghost=False, tainted=set())
 
 
@@ -59,7 +67,9 @@ def _reads(node: object, history: set[str], tainted: set[str]) -> str:
     return ""
 
 
-def _check_history(body: tuple[ir.Statement, ...], history: set[str], ghost: bool, tainted: set[str]) -> None:
+def _check_history(
+    body: tuple[ir.Statement, ...], history: set[str], ghost: bool, tainted: set[str]
+) -> None:
     """Walk statements in order; `ghost` inside a branch whose condition reads history."""
     for statement in body:
         match statement:
@@ -69,11 +79,19 @@ def _check_history(body: tuple[ir.Statement, ...], history: set[str], ghost: boo
             case ir.Require(condition=condition):
                 found = _reads(condition, history, tainted)
                 if found or ghost:
-                    raise statement.place.error(f"this guard depends on history{_named(found)}; {_ACTIONS}")
-            case ir.Store(variable=variable) | ir.Insert(variable=variable) | ir.Remove(variable=variable):
+                    raise statement.place.error(
+                        f"this guard depends on history{_named(found)}; {_ACTIONS}"
+                    )
+            case (
+                ir.Store(variable=variable)
+                | ir.Insert(variable=variable)
+                | ir.Remove(variable=variable)
+            ):
                 found = _reads(statement, history, tainted)
                 if variable not in history and (found or ghost):
-                    raise statement.place.error(f"the new value of `{variable}` depends on history{_named(found)}; {_ACTIONS}")
+                    raise statement.place.error(
+                        f"the new value of `{variable}` depends on history{_named(found)}; {_ACTIONS}"
+                    )
             case ir.If(condition=condition, then=then, otherwise=otherwise):
                 inner = ghost or bool(_reads(condition, history, tainted))
                 _check_history(then, history, inner, set(tainted))
@@ -81,7 +99,11 @@ def _check_history(body: tuple[ir.Statement, ...], history: set[str], ghost: boo
             case ir.ForEach(body=inner_body):
                 _check_history(inner_body, history, ghost, set(tainted))
             case ir.Perform(procedure=procedure, arguments=arguments):
-                inner_tainted = {p for (p, _), a in zip(procedure.parameters, arguments, strict=True) if _reads(a, history, tainted)}
+                inner_tainted = {
+                    p
+                    for (p, _), a in zip(procedure.parameters, arguments, strict=True)
+                    if _reads(a, history, tainted)
+                }
                 _check_history(procedure.body, history, ghost, inner_tainted)
 
 
@@ -102,17 +124,39 @@ def order_dependent(binder: str, body: tuple[ir.Statement, ...]) -> str | None:
     return None
 
 
-def accesses(nodes: tuple[object, ...], own: frozenset[str]) -> Iterator[tuple[ir.Read | ir.Store | ir.Insert | ir.Remove, set[int]]]:
+def accesses(
+    nodes: tuple[object, ...], own: frozenset[str]
+) -> Iterator[tuple[ir.Read | ir.Store | ir.Insert | ir.Remove, set[int]]]:
     """All reads and writes of variables. Each has the positions in its key that hold the loop's element, whose names are `own`."""
     for item in (found for node in nodes for found in ir.walk(node, into_helpers=False)):
         match item:
-            case ir.Read(keys=keys) | ir.Store(keys=keys) | ir.Insert(keys=keys) | ir.Remove(keys=keys):
-                yield item, {i for i, key in enumerate(keys) if isinstance(key, ir.Name) and key.name in own}
+            case (
+                ir.Read(keys=keys)
+                | ir.Store(keys=keys)
+                | ir.Insert(keys=keys)
+                | ir.Remove(keys=keys)
+            ):
+                yield (
+                    item,
+                    {
+                        i
+                        for i, key in enumerate(keys)
+                        if isinstance(key, ir.Name) and key.name in own
+                    },
+                )
             case ir.Call(helper=helper, arguments=arguments):
                 yield from accesses((helper.body,), _passed_on(helper.parameters, arguments, own))
             case ir.Perform(procedure=procedure, arguments=arguments):
-                yield from accesses(procedure.body, _passed_on(procedure.parameters, arguments, own))
+                yield from accesses(
+                    procedure.body, _passed_on(procedure.parameters, arguments, own)
+                )
 
 
-def _passed_on(parameters: tuple[tuple[str, object], ...], arguments: tuple[ir.Expr, ...], own: frozenset[str]) -> frozenset[str]:
-    return frozenset(name for (name, _), a in zip(parameters, arguments, strict=True) if isinstance(a, ir.Name) and a.name in own)
+def _passed_on(
+    parameters: tuple[tuple[str, object], ...], arguments: tuple[ir.Expr, ...], own: frozenset[str]
+) -> frozenset[str]:
+    return frozenset(
+        name
+        for (name, _), a in zip(parameters, arguments, strict=True)
+        if isinstance(a, ir.Name) and a.name in own
+    )

@@ -30,10 +30,17 @@ class Comparisons(Names):
 
     def _Compare(self, node: ast.Compare, expected: Type | None) -> ir.Expr:
         lefts = [node.left, *node.comparators[:-1]]
-        parts = tuple(self._comparison(node, left, op, right) for left, op, right in zip(lefts, node.ops, node.comparators, strict=True))
-        return parts[0] if len(parts) == 1 else ir.Junction(type=BOOL, operator="and", operands=parts)
+        parts = tuple(
+            self._comparison(node, left, op, right)
+            for left, op, right in zip(lefts, node.ops, node.comparators, strict=True)
+        )
+        return (
+            parts[0] if len(parts) == 1 else ir.Junction(type=BOOL, operator="and", operands=parts)
+        )
 
-    def _comparison(self, node: ast.Compare, left: ast.expr, op: ast.cmpop, right: ast.expr) -> ir.Expr:
+    def _comparison(
+        self, node: ast.Compare, left: ast.expr, op: ast.cmpop, right: ast.expr
+    ) -> ir.Expr:
         place = self.source.place(node)
         if isinstance(op, (ast.Is, ast.IsNot)):
             if not (isinstance(right, ast.Constant) and right.value is None):
@@ -41,7 +48,9 @@ class Comparisons(Names):
             option = self.parse(left)
             if not isinstance(option.type, OptionType):
                 self.source.error(
-                    node, f"`{ast.unparse(left)}` has type {option.type}, so it is never None", "remove the comparison, or declare it as an Option"
+                    node,
+                    f"`{ast.unparse(left)}` has type {option.type}, so it is never None",
+                    "remove the comparison, or declare it as an Option",
                 )
             test: ir.Expr = ir.IsNone(type=BOOL, option=option, place=place)
             return test if isinstance(op, ast.Is) else ir.Not(type=BOOL, operand=test, place=place)
@@ -60,10 +69,18 @@ class Comparisons(Names):
                 a, b = (self._plain(x) for x in (a, b))
             ordered = a.type == INT or is_ordered(a.type)
             if not ordered and not (operator in ("<=", ">=") and isinstance(a.type, SetType)):
-                self.source.error(node, f"values of type {a.type} have no order", "only values of an Ordered sort compare with <; sets compare with <=")
+                self.source.error(
+                    node,
+                    f"values of type {a.type} have no order",
+                    "only values of an Ordered sort compare with <; sets compare with <=",
+                )
         if ir.is_variable(a) or ir.is_variable(b):
             assert isinstance(a.type, MapType)
-            self.source.error(node, "a spec cannot compare whole maps", f"compare their entries: all(self.x[k] == self.y[k] for k in {a.type.keys[0]})")
+            self.source.error(
+                node,
+                "a spec cannot compare whole maps",
+                f"compare their entries: all(self.x[k] == self.y[k] for k in {a.type.keys[0]})",
+            )
         return ir.Compare(type=BOOL, operator=operator, left=a, right=b, place=place)
 
     def _compared(self, left: ast.expr, right: ast.expr) -> tuple[ir.Expr, ir.Expr]:
@@ -79,28 +96,59 @@ class Comparisons(Names):
             return a, self.parse(right)
         type_ = a.type.of if isinstance(a.type, OptionType) else a.type
         if not is_ordered(type_):
-            self.source.error(right, f"the number {number} is compared with a value of type {a.type}", "only values of an ordered sort compare with numbers")
-        return a, self.coerce(right, ir.Const(type=type_, value=number, place=self.source.place(right)), a.type)
+            self.source.error(
+                right,
+                f"the number {number} is compared with a value of type {a.type}",
+                "only values of an ordered sort compare with numbers",
+            )
+        return a, self.coerce(
+            right, ir.Const(type=type_, value=number, place=self.source.place(right)), a.type
+        )
 
-    def _tuples(self, node: ast.Compare, left: list[ast.expr], op: ast.cmpop, right: list[ast.expr]) -> ir.Expr:
+    def _tuples(
+        self, node: ast.Compare, left: list[ast.expr], op: ast.cmpop, right: list[ast.expr]
+    ) -> ir.Expr:
         """`(time, n) < (other, m)`: the first pair that differs decides."""
         if len(left) != len(right):
-            self.source.error(node, f"the tuples have {len(left)} and {len(right)} values", "compare tuples of one length: (a, b) < (c, d)")
-        found: ir.Expr = ir.Const(type=BOOL, value=isinstance(op, (ast.Eq, ast.LtE, ast.GtE)), place=self.source.place(node))
+            self.source.error(
+                node,
+                f"the tuples have {len(left)} and {len(right)} values",
+                "compare tuples of one length: (a, b) < (c, d)",
+            )
+        found: ir.Expr = ir.Const(
+            type=BOOL,
+            value=isinstance(op, (ast.Eq, ast.LtE, ast.GtE)),
+            place=self.source.place(node),
+        )
         for a, b in reversed(list(zip(left, right, strict=True))):
-            equal, decided = self._comparison(node, a, ast.Eq(), b), self._comparison(node, a, op, b)
-            found = ir.Conditional(type=BOOL, condition=equal, then=found, otherwise=decided, place=found.place)
+            equal, decided = (
+                self._comparison(node, a, ast.Eq(), b),
+                self._comparison(node, a, op, b),
+            )
+            found = ir.Conditional(
+                type=BOOL, condition=equal, then=found, otherwise=decided, place=found.place
+            )
         # Python evaluates all values before it compares the first.
         for part in reversed([part for part in (*left, *right) if not self._untyped(part)]):
             value = self.parse(part)
             if ir.may_lack_value(value) or ir.may_leave_scope(value):
-                found = ir.LetIn(type=BOOL, name=self.env.unique("compared"), value=value, body=found, place=found.place)
+                found = ir.LetIn(
+                    type=BOOL,
+                    name=self.env.unique("compared"),
+                    value=value,
+                    body=found,
+                    place=found.place,
+                )
         return found
 
     @staticmethod
     def _plain(e: ir.Expr) -> ir.Expr:
         """The number of an element."""
-        return ir.Const(type=INT, value=e.value, place=e.place) if isinstance(e, ir.Const) else ir.Ordinal(type=INT, of=e, place=e.place)
+        return (
+            ir.Const(type=INT, value=e.value, place=e.place)
+            if isinstance(e, ir.Const)
+            else ir.Ordinal(type=INT, of=e, place=e.place)
+        )
 
     def _membership(self, left: ast.expr, right: ast.expr, place: ir.Place) -> ir.Expr:
         if fixed := self.fixed.collection(right):
@@ -123,9 +171,17 @@ class Comparisons(Names):
         if not isinstance(members.type, SetType):
             instead = "write a set, or the values: x in (a, b)"
             if isinstance(members.type, (SeqType, WindowType)):
-                instead = f"write any(entry == {ast.unparse(left)} for entry in {ast.unparse(right)})"
-            self.source.error(right, f"`in` needs a set, got `{ast.unparse(right)}` of type {members.type}", instead)
-        return ir.Member(type=BOOL, element=self.parse(left, members.type.of), set=members, place=place)
+                instead = (
+                    f"write any(entry == {ast.unparse(left)} for entry in {ast.unparse(right)})"
+                )
+            self.source.error(
+                right,
+                f"`in` needs a set, got `{ast.unparse(right)}` of type {members.type}",
+                instead,
+            )
+        return ir.Member(
+            type=BOOL, element=self.parse(left, members.type.of), set=members, place=place
+        )
 
     def _of_sort(self, left: ast.expr, right: ast.expr, place: ir.Place) -> ir.Expr:
         """`n in Node`, which the type of n shows. It is true, unless n has no value."""
@@ -166,5 +222,13 @@ class Comparisons(Names):
     def _among_all(pairs: list[tuple[ir.Expr, ir.Expr]], place: ir.Place) -> ir.Expr:
         """Membership in values which Python evaluates all before it compares the first: a set, not comparisons in turn."""
         type_ = next((a.type for a, _ in pairs if isinstance(a.type, OptionType)), pairs[0][0].type)
-        element, *choices = (e if e.type == type_ else ir.Some(type=type_, value=e, place=e.place) for e in (pairs[0][0], *(b for _, b in pairs)))
-        return ir.Member(type=BOOL, element=element, set=ir.SetExpr(type=SetType(type_), elements=tuple(choices), place=place), place=place)
+        element, *choices = (
+            e if e.type == type_ else ir.Some(type=type_, value=e, place=e.place)
+            for e in (pairs[0][0], *(b for _, b in pairs))
+        )
+        return ir.Member(
+            type=BOOL,
+            element=element,
+            set=ir.SetExpr(type=SetType(type_), elements=tuple(choices), place=place),
+            place=place,
+        )

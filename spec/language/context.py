@@ -66,5 +66,7 @@ def activate(context: Context) -> None:
 def active() -> Context:
     """The active context; ScopeError where a spec's expression is evaluated outside a protocol."""
     if not _active:
-        raise ScopeError("a sort has no elements before a protocol gives it a size; create the protocol first: Raft(Scope(...))")
+        raise ScopeError(
+            "a sort has no elements before a protocol gives it a size; create the protocol first: Raft(Scope(...))"
+        )
     return _active[0]

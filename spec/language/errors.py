@@ -30,7 +30,9 @@ class SpecError(IonianError):
     @staticmethod
     def of(errors: Iterable[SpecError]) -> SpecError:
         """Several errors as one, each once and in the order of their places. The first one gives its place."""
-        found = sorted({str(e): e for e in errors}.values(), key=lambda e: (e.file, e.line, e.column))
+        found = sorted(
+            {str(e): e for e in errors}.values(), key=lambda e: (e.file, e.line, e.column)
+        )
         found[0].args = ("\nerror: ".join(map(str, found)),)
         return found[0]
 

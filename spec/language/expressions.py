@@ -77,7 +77,9 @@ class ExpressionParser(Maps):
             return self._map_call(node, expected)
         if isinstance(function, type):
             return self._construct(node, function)
-        if inspect.isfunction(function) and not function.__globals__.get("__name__", "").startswith("spec.language"):
+        if inspect.isfunction(function) and not function.__globals__.get("__name__", "").startswith(
+            "spec.language"
+        ):
             return self._helper(node, self.definitions.function(function), primed=False)
         fixes = {
             "set": "write Set() or Set({a, b})",
@@ -91,27 +93,43 @@ class ExpressionParser(Maps):
         self.source.error(node, f"a spec cannot call `{called}`", fixes.get(called, instead))
 
     def _is_quorum(self, node: ast.Call) -> ir.Expr:
-        members, of = self._plain_arguments(node, 2, "a set and its sort", "is_quorum(members, Node)")
+        members, of = self._plain_arguments(
+            node, 2, "a set and its sort", "is_quorum(members, Node)"
+        )
         sort = self.quorum_sort(of)
         return ir.IsQuorum(type=BOOL, members=self.parse(members, SetType(sort)), sort=sort)
 
     def _is_majority(self, node: ast.Call) -> ir.Expr:
         members, whole = self._plain_arguments(node, 2, "two sets", "is_majority(members, of)")
         of = self.parse(whole)
-        if not isinstance(of.type, SetType) or not isinstance(of.type.of, SortType) or of.type.of.ordered:
-            self.source.error(whole, f"`{ast.unparse(whole)}` has type {of.type}", "`is_majority` needs a set of elements of an unordered sort here")
+        if (
+            not isinstance(of.type, SetType)
+            or not isinstance(of.type.of, SortType)
+            or of.type.of.ordered
+        ):
+            self.source.error(
+                whole,
+                f"`{ast.unparse(whole)}` has type {of.type}",
+                "`is_majority` needs a set of elements of an unordered sort here",
+            )
         return ir.IsMajority(type=BOOL, members=self.parse(members, of.type), of=of)
 
     def _generator(self, node: ast.Call) -> ast.GeneratorExp:
         """The `for` inside a call. `max(s)` stands for `max(x for x in s)`."""
         match node:
-            case ast.Call(func=ast.Name(id="sum" | "min" | "max"), args=[values_], keywords=[]) if not isinstance(values_, ast.GeneratorExp):
+            case ast.Call(func=ast.Name(id="sum" | "min" | "max"), args=[values_], keywords=[]) if (
+                not isinstance(values_, ast.GeneratorExp)
+            ):
                 each = ast.copy_location(ast.Name("each"), values_)
                 return ast.GeneratorExp(each, [ast.comprehension(each, values_, [], 0)])
         if len(node.args) != 1 or node.keywords or not isinstance(node.args[0], ast.GeneratorExp):
             name = ast.unparse(node.func)
             inside = "value" if name in ("sum", "min", "max") else "condition"
-            self.source.error(node, f"`{name}` needs a `for` inside", _FIRST if name == "first" else f"write {name}({inside} for x in some_set)")
+            self.source.error(
+                node,
+                f"`{name}` needs a `for` inside",
+                _FIRST if name == "first" else f"write {name}({inside} for x in some_set)",
+            )
         return node.args[0]
 
     def _quantifier(self, node: ast.Call, operator: str) -> ir.Expr:
@@ -159,7 +177,10 @@ class ExpressionParser(Maps):
         generator = self._generator(node)
         with self.env.inner():
             (binder, *more) = self.binders(generator.generators)
-            same = isinstance(generator.elt, ast.Name) and self.env.locals.get(generator.elt.id, ("",))[0] == binder.name
+            same = (
+                isinstance(generator.elt, ast.Name)
+                and self.env.locals.get(generator.elt.id, ("",))[0] == binder.name
+            )
             self._refuse_fixed_order(generator, "`first` takes a list as it is", list)
         has_order = is_ordered(binder.type) or isinstance(binder.type, EnumType)
         if more or not same or not has_order or binder.name in self.env.entries:
@@ -171,17 +192,27 @@ class ExpressionParser(Maps):
 
     def _extremum(self, node: ast.Call, operator: str) -> ir.Expr:
         if node.keywords:
-            self.source.error(node, f"`{operator}` takes no `{node.keywords[0].arg}`", f"write {operator}(...) if any(...) else value, where there may be none")
+            self.source.error(
+                node,
+                f"`{operator}` takes no `{node.keywords[0].arg}`",
+                f"write {operator}(...) if any(...) else value, where there may be none",
+            )
         if len(node.args) == 1:
             generator = self._generator(node)
             with self.env.inner():
                 binders = self.binders(generator.generators)
                 body = self.parse(generator.elt)
                 # Python returns a single None without comparing it.
-                body = self.coerce(generator.elt, body, body.type.of) if isinstance(body.type, OptionType) else body
+                body = (
+                    self.coerce(generator.elt, body, body.type.of)
+                    if isinstance(body.type, OptionType)
+                    else body
+                )
             self._check_order(node, operator, body.type)
             return ir.ExtremumOver(type=body.type, operator=operator, binders=binders, body=body)
-        a, b = self._plain_arguments(node, 2, "two values", f"{operator}(a, b), or {operator}(self.term[n] for n in Node)")
+        a, b = self._plain_arguments(
+            node, 2, "two values", f"{operator}(a, b), or {operator}(self.term[n] for n in Node)"
+        )
         left, right = map(self._unwrapped, self._alike(a, b, None))
         self._shown_before(a, left, right)
         self._check_order(node, operator, left.type)
@@ -189,24 +220,38 @@ class ExpressionParser(Maps):
 
     def _check_order(self, node: ast.Call, operator: str, type_: Type) -> None:
         if type_ != INT and not is_ordered(type_):
-            self.source.error(node, f"`{operator}` cannot compare values of type {type_}", "only an Ordered sort has an order")
+            self.source.error(
+                node,
+                f"`{operator}` cannot compare values of type {type_}",
+                "only an Ordered sort has an order",
+            )
 
     def _set_call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
         if len(node.args) > 1 or node.keywords:
-            self.source.error(node, f"`Set` takes one set, got {self._given(node)}", "write Set({a, b}), or Set() for the empty set")
+            self.source.error(
+                node,
+                f"`Set` takes one set, got {self._given(node)}",
+                "write Set({a, b}), or Set() for the empty set",
+            )
         if not node.args:
             type_ = expected if isinstance(expected, SetType) else SetType(NoneType())
             return ir.SetExpr(type=type_, elements=())
         if isinstance(self._global(node.args[0]), type):
             domain, of = self.domain(node.args[0])
             each = ir.Name(type=of, name=self.env.unique("each"))
-            return ir.SetComprehension(type=SetType(of), element=each, binders=(ir.Binder(each.name, of, domain),))
+            return ir.SetComprehension(
+                type=SetType(of), element=each, binders=(ir.Binder(each.name, of, domain),)
+            )
         if fixed := self.fixed.collection(node.args[0]):
             return self.fixed.as_set(fixed, expected)
         found = self.parse(node.args[0], expected if isinstance(expected, SetType) else None)
         if not isinstance(found.type, SetType):
             text = ast.unparse(node.args[0])
-            self.source.error(node, f"`Set` takes a set, got `{text}` of type {found.type}", f"write Set({{{text}}})")
+            self.source.error(
+                node,
+                f"`Set` takes a set, got `{text}` of type {found.type}",
+                f"write Set({{{text}}})",
+            )
         return found
 
     def _construct(self, node: ast.Call, cls: type) -> ir.Expr:
@@ -215,19 +260,33 @@ class ExpressionParser(Maps):
         if isinstance(type_, RecordType):
             return self._record(node, type_)
         if isinstance(type_, EnumType):
-            self.source.error(node, f"`{ast.unparse(node)}` does not name a member of {type_}", f"write {type_}.{type_.members[0]}")
+            self.source.error(
+                node,
+                f"`{ast.unparse(node)}` does not name a member of {type_}",
+                f"write {type_}.{type_.members[0]}",
+            )
         if not (isinstance(type_, SortType) and type_.ordered):
             found = f"a spec cannot name the element `{ast.unparse(node)}`"
             instead = f"the elements of {type_} are interchangeable: use a parameter or a variable"
             self.source.error(node, found, f"{instead}; {NAMED_ELEMENTS.format(type_)}")
         (argument,) = self._plain_arguments(node, 1, "one number", f"{type_}(0)")
         number = self.written_number(argument)
-        if number is None and isinstance(constant := self.parse(argument), ir.Constant) and constant.type == INT:
-            self.definitions.named_elements.append(ir.Constant(type=type_, name=constant.name, place=place))
+        if (
+            number is None
+            and isinstance(constant := self.parse(argument), ir.Constant)
+            and constant.type == INT
+        ):
+            self.definitions.named_elements.append(
+                ir.Constant(type=type_, name=constant.name, place=place)
+            )
             return self.definitions.named_elements[-1]
         if number is None or number < 0:
             text = f"{type_}(0) + {in_sum(argument)}"
-            self.source.error(node, f"`{ast.unparse(node)}` does not name an element by its number", f"write {text}")
+            self.source.error(
+                node,
+                f"`{ast.unparse(node)}` does not name an element by its number",
+                f"write {text}",
+            )
         return self.definitions.element(type_, number, place)
 
     def _record(self, node: ast.Call, type_: RecordType) -> ir.Expr:
@@ -235,14 +294,24 @@ class ExpressionParser(Maps):
         given = dict(zip(names, node.args, strict=False))
         given.update({k.arg: k.value for k in node.keywords if k.arg})
         for unknown in (name for name in given if name not in names):
-            self.source.error(node, f"{type_} has no field `{unknown}`", nearest_or(unknown, names, f"it has {', '.join(names)}"))
+            self.source.error(
+                node,
+                f"{type_} has no field `{unknown}`",
+                nearest_or(unknown, names, f"it has {', '.join(names)}"),
+            )
         if len(given) != len(names) or len(node.args) + len(node.keywords) != len(names):
-            self.source.error(node, f"{type_} has {count(len(names), 'field')}, got {self._given(node)}", f"write {type_}({', '.join(names)})")
+            self.source.error(
+                node,
+                f"{type_} has {count(len(names), 'field')}, got {self._given(node)}",
+                f"write {type_}({', '.join(names)})",
+            )
         fields = tuple(self.kept(given[n], t) for n, t in type_.fields)
         if list(given) != names and ir.may_lack_value(*fields) and ir.may_leave_scope(*fields):
             # Whether the step is an error or not enabled depends on which field Python evaluates first.
             self.source.error(
-                node, f"the fields stand in another order than in {type_}, and this order matters here", f"write them in the order {', '.join(names)}"
+                node,
+                f"the fields stand in another order than in {type_}, and this order matters here",
+                f"write them in the order {', '.join(names)}",
             )
         return ir.RecordExpr(type=type_, fields=fields)
 
@@ -253,8 +322,16 @@ class ExpressionParser(Maps):
                 helper = self.definitions.method(self.source, node, func.attr)
                 return self._helper(node, helper, primed=self.env.states[owner.id])
             if self.source.names.get(owner.id) is values.Seq and func.attr == "empty":
-                self.source.error(node, "this empty sequence does not say what it holds", "assign it to a variable or a record's field, whose type says it")
-        if func.attr in ("send", "receive") and isinstance(owner, ast.Subscript) and are_channels(self.parse(owner.value).type):
+                self.source.error(
+                    node,
+                    "this empty sequence does not say what it holds",
+                    "assign it to a variable or a record's field, whose type says it",
+                )
+        if (
+            func.attr in ("send", "receive")
+            and isinstance(owner, ast.Subscript)
+            and are_channels(self.parse(owner.value).type)
+        ):
             owner = owner.value
         if (fixed := self.fixed.find(owner)) and fixed.has(dict, values.Map):
             instead = (
@@ -266,8 +343,14 @@ class ExpressionParser(Maps):
             return self._sequence_operation(node, func.attr, sequence, sequence.type)
         if are_channels(sequence.type):
             self.refuse_use_of_channels(node, owner, sequence.type)
-        instead = "combine sets with |, & and -" if isinstance(sequence.type, SetType) else "only the protocol and sequences have methods"
-        self.source.error(node, f"a value of type {sequence.type} has no `.{func.attr}(...)`", instead)
+        instead = (
+            "combine sets with |, & and -"
+            if isinstance(sequence.type, SetType)
+            else "only the protocol and sequences have methods"
+        )
+        self.source.error(
+            node, f"a value of type {sequence.type} has no `.{func.attr}(...)`", instead
+        )
 
     def refuse_use_of_channels(self, node: ast.Call, owner: ast.expr, type_: Type) -> NoReturn:
         """Refuse a call on channels, and say which ones there are."""
@@ -276,19 +359,40 @@ class ExpressionParser(Maps):
         instead = f"in an action, write {name}.send({keys}, message) or m = {name}.receive({keys}) on a line of its own"
         self.source.error(node, f"`{ast.unparse(node)}` is not allowed here", instead)
 
-    def _sequence_operation(self, node: ast.Call, name: str, sequence: ir.Expr, type_: SeqType) -> ir.Expr:
+    def _sequence_operation(
+        self, node: ast.Call, name: str, sequence: ir.Expr, type_: SeqType
+    ) -> ir.Expr:
         window = WindowType(type_.index, type_.of)
         match name, node.args:
             case "append", [entry]:
                 if not self.env.in_action:
-                    self.source.error(node, "a property cannot use `.append(...)`, which may exceed the scope", "append in an action")
+                    self.source.error(
+                        node,
+                        "a property cannot use `.append(...)`, which may exceed the scope",
+                        "append in an action",
+                    )
                 return ir.Append(type=type_, sequence=sequence, entry=self.kept(entry, type_.of))
             case "window", [after, last]:
-                return ir.Slice(type=window, sequence=sequence, after=self.parse(after, type_.index), last=self.parse(last, type_.index))
+                return ir.Slice(
+                    type=window,
+                    sequence=sequence,
+                    after=self.parse(after, type_.index),
+                    last=self.parse(last, type_.index),
+                )
             case "part", [first, last]:
-                return ir.Part(type=type_, sequence=sequence, first=self.position(first, type_.index), last=self.position(last, type_.index))
+                return ir.Part(
+                    type=type_,
+                    sequence=sequence,
+                    first=self.position(first, type_.index),
+                    last=self.position(last, type_.index),
+                )
             case "splice", [at, other]:
-                return ir.Splice(type=type_, sequence=sequence, at=self.parse(at, type_.index), window=self.parse(other, window))
+                return ir.Splice(
+                    type=type_,
+                    sequence=sequence,
+                    at=self.parse(at, type_.index),
+                    window=self.parse(other, window),
+                )
             case "extend", [other]:
                 return ir.Extend(type=type_, sequence=sequence, window=self.parse(other, window))
             case _:
@@ -300,18 +404,35 @@ class ExpressionParser(Maps):
 
     def _helper(self, node: ast.Call, helper: ir.Helper | ir.Procedure, primed: bool) -> ir.Expr:
         if isinstance(helper, ir.Procedure):
-            self.source.error(node, f"`{helper.name}` returns no value", "call it on a line of its own, in an action")
+            self.source.error(
+                node,
+                f"`{helper.name}` returns no value",
+                "call it on a line of its own, in an action",
+            )
         if not self.env.in_action and ir.may_leave_scope(helper.body):
             instead = "let it return a plain number, as in `-> int` and int(x) + 1"
-            self.source.error(node, f"a property cannot call `{helper.name}`, which may exceed the scope", instead)
-        return ir.Call(type=helper.body.type, helper=helper, arguments=self.arguments(node, helper.name, helper.parameters), primed=primed)
+            self.source.error(
+                node, f"a property cannot call `{helper.name}`, which may exceed the scope", instead
+            )
+        return ir.Call(
+            type=helper.body.type,
+            helper=helper,
+            arguments=self.arguments(node, helper.name, helper.parameters),
+            primed=primed,
+        )
 
-    def arguments(self, node: ast.Call, name: str, parameters: tuple[tuple[str, Type], ...]) -> tuple[ir.Expr, ...]:
+    def arguments(
+        self, node: ast.Call, name: str, parameters: tuple[tuple[str, Type], ...]
+    ) -> tuple[ir.Expr, ...]:
         """The arguments of a helper's call, in the order of its parameters."""
         if len(node.args) != len(parameters) or node.keywords:
             given = "arguments with names" if node.keywords else self._given(node)
             form = f"{ast.unparse(node.func)}({', '.join(n for n, _ in parameters)})"
-            self.source.error(node, f"`{name}` takes {count(len(parameters), 'argument')} by position, got {given}", f"write {form}")
+            self.source.error(
+                node,
+                f"`{name}` takes {count(len(parameters), 'argument')} by position, got {given}",
+                f"write {form}",
+            )
         return tuple(self.kept(a, t) for a, (_, t) in zip(node.args, parameters, strict=True))
 
 

@@ -21,17 +21,32 @@ class Maps(Arithmetic):
             case ast.Call(args=[given], keywords=[]) if fixed := self.fixed.collection(given):
                 return self.fixed.as_map(fixed, expected)
         if len(node.args) != 1 or not isinstance(node.args[0], ast.DictComp):
-            self.source.error(node, "`Map` needs a `for` over each key's sort inside", f"write {map_form(expected)}")
+            self.source.error(
+                node,
+                "`Map` needs a `for` over each key's sort inside",
+                f"write {map_form(expected)}",
+            )
         comprehension = node.args[0]
         wanted = expected.value if isinstance(expected, MapType) else None
         with self.env.inner():
             binders = self.binders(comprehension.generators)
             value = self.kept(comprehension.value, wanted)
-            keys = comprehension.key.elts if isinstance(comprehension.key, ast.Tuple) else [comprehension.key]
-            names = [self.env.locals.get(k.id, ("", None))[0] if isinstance(k, ast.Name) else "" for k in keys]
+            keys = (
+                comprehension.key.elts
+                if isinstance(comprehension.key, ast.Tuple)
+                else [comprehension.key]
+            )
+            names = [
+                self.env.locals.get(k.id, ("", None))[0] if isinstance(k, ast.Name) else ""
+                for k in keys
+            ]
         total = all(isinstance(b.domain, ir.SortDomain) and not b.filters for b in binders)
         if names != [b.name for b in binders] or not total:
-            self.source.error(node, "a map needs a value for every element of its key's sort", f"write {map_form(expected)}, without `if`")
+            self.source.error(
+                node,
+                "a map needs a value for every element of its key's sort",
+                f"write {map_form(expected)}, without `if`",
+            )
         type_ = MapType(tuple(b.type for b in binders), value.type)  # type: ignore[misc]  # sort domains checked above
         return ir.MapComprehension(type=type_, binders=binders, value=value)
 
@@ -42,11 +57,19 @@ class Maps(Arithmetic):
         for sort in sorts.elts if isinstance(sorts, ast.Tuple) else ():
             domain, of = self.domain(sort)
             binders.append(ir.Binder(self.env.unique("key"), of, domain))
-        keys = tuple(b.type for b in binders if isinstance(b.type, SortType) and isinstance(b.domain, ir.SortDomain))
+        keys = tuple(
+            b.type
+            for b in binders
+            if isinstance(b.type, SortType) and isinstance(b.domain, ir.SortDomain)
+        )
         if not keys or len(keys) < len(binders):
-            self.source.error(sorts, f"`{ast.unparse(sorts)}` is not a tuple of sorts", f"write {form}")
+            self.source.error(
+                sorts, f"`{ast.unparse(sorts)}` is not a tuple of sorts", f"write {form}"
+            )
         value = self.kept(given, expected.value if isinstance(expected, MapType) else None)
-        return ir.MapComprehension(type=MapType(keys, value.type), binders=tuple(binders), value=value)
+        return ir.MapComprehension(
+            type=MapType(keys, value.type), binders=tuple(binders), value=value
+        )
 
     def _literal_map(self, node: ast.Dict, expected: Type | None) -> ir.Expr:
         wanted = expected if isinstance(expected, MapType) else None

@@ -43,4 +43,8 @@ def after(statements: Iterable[ir.Statement], known: Known) -> Known:
 
 def unless_read(known: Known, variables: set[str]) -> Known:
     """What is known without reading any of the variables."""
-    return frozenset(option for option in known if not any(isinstance(x, ir.Read) and x.variable in variables for x in ir.walk(option)))
+    return frozenset(
+        option
+        for option in known
+        if not any(isinstance(x, ir.Read) and x.variable in variables for x in ir.walk(option))
+    )

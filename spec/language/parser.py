@@ -12,7 +12,13 @@ from itertools import takewhile
 from types import FunctionType
 
 from spec.language import ir
-from spec.language.annotations import declares_switch, is_constant, read_type, read_value_type, read_variable
+from spec.language.annotations import (
+    declares_switch,
+    is_constant,
+    read_type,
+    read_value_type,
+    read_variable,
+)
 from spec.language.captions import read_caption
 from spec.language.channels import add_faults
 from spec.language.checks import check_protocol
@@ -42,7 +48,9 @@ from spec.language.types import (
 )
 from spec.language.values import rule_id
 
-_EXTENSION = "after super(), an action may only set history variables and variables of its own class"
+_EXTENSION = (
+    "after super(), an action may only set history variables and variables of its own class"
+)
 
 
 class Definitions:
@@ -88,8 +96,14 @@ class Definitions:
 
     def rule(self, source: Source, node: ast.expr) -> str:
         """Note a rule's name; returns its form on the command line."""
-        if not (isinstance(node, ast.Constant) and isinstance(node.value, str) and node.value.strip()):
-            source.error(node, "the name of a rule must be plain text in quotes", 'write it out: "vote once per term"')
+        if not (
+            isinstance(node, ast.Constant) and isinstance(node.value, str) and node.value.strip()
+        ):
+            source.error(
+                node,
+                "the name of a rule must be plain text in quotes",
+                'write it out: "vote once per term"',
+            )
         self.rules.setdefault(rule_id(node.value), node.value)
         return rule_id(node.value)
 
@@ -171,7 +185,11 @@ class Definitions:
         method = self.methods[name]
         if method.kind:
             kind = "sets the initial state" if name == "init" else f"is marked @{method.kind}"
-            source.error(node, f"`{name}` {kind}, so nothing can call it", "move the shared part to a method without a decorator")
+            source.error(
+                node,
+                f"`{name}` {kind}, so nothing can call it",
+                "move the shared part to a method without a decorator",
+            )
         return self._helper(method, method=True)
 
     def function(self, function: FunctionType) -> ir.Helper | ir.Procedure:
@@ -182,12 +200,20 @@ class Definitions:
 
     def unused(self) -> set[str]:
         """The functions of mixins that nothing has called."""
-        return {name for name, method in self.methods.items() if not method.kind and method not in self._parsed}
+        return {
+            name
+            for name, method in self.methods.items()
+            if not method.kind and method not in self._parsed
+        }
 
     def _helper(self, key: Definition, method: bool) -> ir.Helper | ir.Procedure:
         source, tree = key.source, key.tree
         if key in self._open:
-            source.error(tree, f"`{tree.name}` calls itself", "use all(...), any(...), sum(...), min(...) or max(...) instead of recursion")
+            source.error(
+                tree,
+                f"`{tree.name}` calls itself",
+                "use all(...), any(...), sum(...), min(...) or max(...) instead of recursion",
+            )
         if key not in self._parsed:
             self._open.append(key)
             try:
@@ -196,46 +222,73 @@ class Definitions:
                 self._open.pop()
         return self._parsed[key]
 
-    def _parse_helper(self, source: Source, tree: ast.FunctionDef, method: bool) -> ir.Helper | ir.Procedure:
+    def _parse_helper(
+        self, source: Source, tree: ast.FunctionDef, method: bool
+    ) -> ir.Helper | ir.Procedure:
         check_signature(source, tree, method)
         arguments = tree.args.args
         is_procedure = isinstance(tree.returns, ast.Constant) and tree.returns.value is None
-        env = Environment({arguments[0].arg: False} if method else {}, in_action=True, writable=is_procedure)
+        env = Environment(
+            {arguments[0].arg: False} if method else {}, in_action=True, writable=is_procedure
+        )
         parameters = []
         for argument in arguments[1 if method else 0 :]:
             type_ = read_value_type(source, _annotation(source, argument))
             parameters.append((env.bind(argument.arg, type_), type_))
         doc, place = docstring(tree), source.place(tree)
         if tree.returns is None:
-            source.error(tree, f"`{tree.name}` does not say what it returns", "add `-> bool` or another type, or `-> None` if it changes variables")
+            source.error(
+                tree,
+                f"`{tree.name}` does not say what it returns",
+                "add `-> bool` or another type, or `-> None` if it changes variables",
+            )
         if is_procedure:
             body = BodyParser(source, self, env).block(tree.body)
             return ir.Procedure(tree.name, tuple(parameters), body, doc, place)
-        expression = BodyParser(source, self, env).value_body(tree.body, read_value_type(source, tree.returns), tree)
+        expression = BodyParser(source, self, env).value_body(
+            tree.body, read_value_type(source, tree.returns), tree
+        )
         return ir.Helper(tree.name, tuple(parameters), expression, doc, place)
 
 
 def decoration(tree: ast.FunctionDef) -> str:
     """The kind of a method by its text alone. The parser asks the live function instead: `Definition.kind`."""
-    written = (ast.unparse(decorator).partition("(")[0].rpartition(".")[2] for decorator in tree.decorator_list)
+    written = (
+        ast.unparse(decorator).partition("(")[0].rpartition(".")[2]
+        for decorator in tree.decorator_list
+    )
     return next((name for name in written if name in KINDS), "init" if tree.name == "init" else "")
 
 
 def check_signature(source: Source, tree: ast.FunctionDef, method: bool = True) -> None:
     """Refuse parameters that are not plain and positional."""
     given = tree.args
-    special = [*given.posonlyargs, *given.kwonlyargs, *(a for a in (given.vararg, given.kwarg) if a)]
+    special = [
+        *given.posonlyargs,
+        *given.kwonlyargs,
+        *(a for a in (given.vararg, given.kwarg) if a),
+    ]
     if special:
-        source.error(special[0], f"the parameter `{special[0].arg}` of `{tree.name}` uses `*`, `**` or `/`", f"write {special[0].arg}: type")
+        source.error(
+            special[0],
+            f"the parameter `{special[0].arg}` of `{tree.name}` uses `*`, `**` or `/`",
+            f"write {special[0].arg}: type",
+        )
     if given.defaults:
-        source.error(given.defaults[0], f"a parameter of `{tree.name}` has a default value", "remove it")
+        source.error(
+            given.defaults[0], f"a parameter of `{tree.name}` has a default value", "remove it"
+        )
     if method and not given.args:
         source.error(tree, f"`{tree.name}` has no `self`", "make `self` its first parameter")
 
 
 def _annotation(source: Source, argument: ast.arg) -> ast.expr:
     if argument.annotation is None:
-        source.error(argument, f"the parameter `{argument.arg}` has no type", f"write {argument.arg}: Node, or another sort, a @record or Quorum[Node]")
+        source.error(
+            argument,
+            f"the parameter `{argument.arg}` has no type",
+            f"write {argument.arg}: Node, or another sort, a @record or Quorum[Node]",
+        )
     return argument.annotation
 
 
@@ -259,7 +312,10 @@ def read_protocol(cls: type, base: type) -> Reading:
     whole = _protocol(cls, definitions)
     found = drop_switches(cls, whole)
     types = _types(*found.variables, found.init, *found.actions, *found.properties)
-    found = replace(found, sorts=tuple(sorted((t for t in types if isinstance(t, SortType)), key=lambda s: s.name)))
+    found = replace(
+        found,
+        sorts=tuple(sorted((t for t in types if isinstance(t, SortType)), key=lambda s: s.name)),
+    )
     check_protocol(found)
     types += _types(*(value for mapping in found.refinements for _, value in mapping.assignments))
     unused = definitions.unused()
@@ -276,7 +332,11 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
         if "init" not in definitions.methods:
             if definitions.errors:
                 raise definitions.errors[0]
-            source.error(tree, f"{cls.__name__} has no initial state", "add a method `def init(self) -> None` that sets every variable")
+            source.error(
+                tree,
+                f"{cls.__name__} has no initial state",
+                "add a method `def init(self) -> None` that sets every variable",
+            )
         init = _action(definitions, definitions.methods["init"])
         _check_init(definitions, init)
     actions, properties, refinements = [], [], []
@@ -289,7 +349,9 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
             match method.kind:
                 case kind if name in _names_in(cls, "dropped_lemmas"):
                     if kind != "lemma":
-                        raise method.place.error(f"only a lemma can be dropped; remove `{name}` from `dropped_lemmas`")
+                        raise method.place.error(
+                            f"only a lemma can be dropped; remove `{name}` from `dropped_lemmas`"
+                        )
                 case "action":
                     actions.append(definitions.action(method))
                 case "lane":
@@ -305,7 +367,11 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
     if definitions.errors:
         raise SpecError.of(definitions.errors)
     if not definitions.variables:
-        source.error(tree, f"{cls.__name__} has no variables", "declare one in the class body: `leader: Option[Node]`")
+        source.error(
+            tree,
+            f"{cls.__name__} has no variables",
+            "declare one in the class body: `leader: Option[Node]`",
+        )
     if not actions:
         source.error(tree, f"{cls.__name__} has no actions", "add a method marked @action")
     variables = tuple(definitions.variables.values())
@@ -314,8 +380,12 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
         doc=docstring(tree),
         sorts=(),
         variables=variables,
-        constants=tuple(item for item in definitions.constants.items() if item[0] not in definitions.switches),
-        switches=tuple(item for item in definitions.constants.items() if item[0] in definitions.switches),
+        constants=tuple(
+            item for item in definitions.constants.items() if item[0] not in definitions.switches
+        ),
+        switches=tuple(
+            item for item in definitions.constants.items() if item[0] in definitions.switches
+        ),
         counting_facts=tuple(_fact(definitions, name) for name in _names_in(cls, "counting_facts")),
         init=replace(init, body=(*(_emptied(v) for v in variables if v.channels), *init.body)),
         actions=tuple(actions),
@@ -332,8 +402,14 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
 def _names_in(cls: type, attribute: str) -> tuple[str, ...]:
     """The names of methods that an attribute of the class lists."""
     names = getattr(cls, attribute, ())
-    if not isinstance(names, tuple) or not all(isinstance(name, str) and hasattr(cls, name) for name in names):
-        raise class_text(cls).place_of(attribute).error(f'`{attribute}` must list methods of the class; write {attribute} = ("name",)')
+    if not isinstance(names, tuple) or not all(
+        isinstance(name, str) and hasattr(cls, name) for name in names
+    ):
+        raise (
+            class_text(cls)
+            .place_of(attribute)
+            .error(f'`{attribute}` must list methods of the class; write {attribute} = ("name",)')
+        )
     return names
 
 
@@ -341,38 +417,68 @@ def _fact(definitions: Definitions, name: str) -> ir.Helper:
     text = class_text(definitions.members.cls)
     found = definitions.method(text.source, text.tree, name)
     if not isinstance(found, ir.Helper) or found.body.type != BOOL:
-        raise found.place.error(f"the counting fact `{name}` must be true or false; write `-> bool`")
+        raise found.place.error(
+            f"the counting fact `{name}` must be true or false; write `-> bool`"
+        )
     return found
 
 
 def _emptied(channels: ir.Variable) -> ir.Statement:
     """The statement that makes all channels of a variable empty."""
-    binders = tuple(ir.Binder(f"{channels.name}_{i}", key, ir.SortDomain(key)) for i, key in enumerate(channels.keys))
-    empty = ir.MapComprehension(type=channels.type, binders=binders, value=ir.EmptySeq(type=channels.value_type))
+    binders = tuple(
+        ir.Binder(f"{channels.name}_{i}", key, ir.SortDomain(key))
+        for i, key in enumerate(channels.keys)
+    )
+    empty = ir.MapComprehension(
+        type=channels.type, binders=binders, value=ir.EmptySeq(type=channels.value_type)
+    )
     return ir.Store(variable=channels.name, keys=(), value=empty, place=channels.place)
 
 
 def _types(*definitions: ir.Variable | ir.Action | ir.Property | ir.Expr) -> list[Type]:
     """All types that some definitions mention."""
-    typed = (item for item in ir.walk_all(definitions) if isinstance(item, (ir.Variable, ir.Expr, ir.Binder)))
-    return closure(dict.fromkeys(item.of if isinstance(item, ir.SortSize) else item.type for item in typed))
+    typed = (
+        item
+        for item in ir.walk_all(definitions)
+        if isinstance(item, (ir.Variable, ir.Expr, ir.Binder))
+    )
+    return closure(
+        dict.fromkeys(item.of if isinstance(item, ir.SortSize) else item.type for item in typed)
+    )
 
 
 def _declare(definitions: Definitions, declared: Declaration) -> None:
     """Enter a state variable or a constant; the literal below it, if any, documents it."""
-    source, item, name, following = declared.source, declared.line, declared.name, declared.following
-    doc = "".join(inspect.cleandoc(str(s.value.value)) for s in following if isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))
+    source, item, name, following = (
+        declared.source,
+        declared.line,
+        declared.name,
+        declared.following,
+    )
+    doc = "".join(
+        inspect.cleandoc(str(s.value.value))
+        for s in following
+        if isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant)
+    )
     if declares_switch(source, item.annotation):
         definitions.switches.add(name)
     if name in definitions.switches or is_constant(source, item.annotation):
         if item.value is not None:
-            source.error(item.value, f"the constant `{name}` has a value here", f"set it in `default_scope`: Scope({name}={ast.unparse(item.value)})")
+            source.error(
+                item.value,
+                f"the constant `{name}` has a value here",
+                f"set it in `default_scope`: Scope({name}={ast.unparse(item.value)})",
+            )
         if name in (*dir(definitions.members.base), "_names", "_maps"):
             source.error(item, f"Ionian uses the name `{name}` itself", "choose another name")
         definitions.constants[name] = doc
         return
     if item.value is not None:
-        source.error(item.value, f"the variable `{name}` has a value in the class body", f"set it in `init`: self.{name} = {ast.unparse(item.value)}")
+        source.error(
+            item.value,
+            f"the variable `{name}` has a value in the class body",
+            f"set it in `init`: self.{name} = {ast.unparse(item.value)}",
+        )
     kind, type_, faults = read_variable(source, item.annotation)
     definitions.variables[name] = ir.Variable(name, type_, kind, doc, source.place(item), faults)
     definitions.owners[name] = declared.owner
@@ -383,7 +489,11 @@ def _action(definitions: Definitions, method: Definition) -> ir.Action:
     check_signature(source, tree)
     arguments = tree.args.args
     if tree.returns is not None and ast.unparse(tree.returns) != "None":
-        source.error(tree.returns, f"the action `{tree.name}` returns {ast.unparse(tree.returns)}", "an action returns nothing: write `-> None`")
+        source.error(
+            tree.returns,
+            f"the action `{tree.name}` returns {ast.unparse(tree.returns)}",
+            "an action returns nothing: write `-> None`",
+        )
     env = Environment({arguments[0].arg: False}, in_action=True, writable=True)
     annotated = [(a.arg, _annotation(source, a)) for a in arguments[1:]]
     types = [_parameter_type(source, node) for _, node in annotated]
@@ -403,7 +513,14 @@ def _action(definitions: Definitions, method: Definition) -> ir.Action:
             source.error(node, found, _instead_of_parameter(name, type_, body))
         parameters.append(ir.Binder(name, type_, chosen))
     _check_shared_maps(definitions, body)
-    return ir.Action(tree.name, tuple(parameters), tuple(body), docstring(tree), source.place(tree), _caption(method))
+    return ir.Action(
+        tree.name,
+        tuple(parameters),
+        tuple(body),
+        docstring(tree),
+        source.place(tree),
+        _caption(method),
+    )
 
 
 def _any_value(source: Source, node: ast.expr, name: str, type_: Type) -> ir.Domain:
@@ -472,7 +589,11 @@ def _lane_sort(source: Source, tree: ast.FunctionDef) -> SortType:
     types = [read_type(source, _annotation(source, a)) for a in tree.args.args[1:]]
     if len(types) == 1 and isinstance(types[0], SortType):
         return types[0]
-    source.error(tree, f"`{tree.name}` does not sum up an element of a sort", "write `def summary(self, n: Node) -> str`")
+    source.error(
+        tree,
+        f"`{tree.name}` does not sum up an element of a sort",
+        "write `def summary(self, n: Node) -> str`",
+    )
 
 
 def _body(definitions: Definitions, method: Definition, env: Environment) -> list[ir.Statement]:
@@ -495,13 +616,22 @@ def _body(definitions: Definitions, method: Definition, env: Environment) -> lis
         source.error(statements[at], f"no base class has `{tree.name}`", "remove this call")
     if [a.arg for a in above.tree.args.args[1:]] != parameters:
         source.error(
-            tree, f"`{tree.name}` has other parameters than in the base class", f"write def {tree.name}({', '.join(a.arg for a in above.tree.args.args)})"
+            tree,
+            f"`{tree.name}` has other parameters than in the base class",
+            f"write def {tree.name}({', '.join(a.arg for a in above.tree.args.args)})",
         )
     check_signature(above.source, above.tree)
     inherited = _body(definitions, above, env)
     # CPython evaluates the locals before all guards. Only the guards that may give a parameter its values must stay in front.
     leading = takewhile(lambda s: isinstance(s, ir.Require), inherited)
-    guards = max((i for i, s in enumerate(leading, start=1) if isinstance(s, ir.Require) and isinstance(s.condition, ir.Member)), default=0)
+    guards = max(
+        (
+            i
+            for i, s in enumerate(leading, start=1)
+            if isinstance(s, ir.Require) and isinstance(s.condition, ir.Member)
+        ),
+        default=0,
+    )
     with env.inner():
         before = parser.statements(statements[:at])
         added = parser.statements(statements[at + 1 :])
@@ -509,7 +639,12 @@ def _body(definitions: Definitions, method: Definition, env: Environment) -> lis
     return [*inherited[:guards], *before, *inherited[guards:], *added]
 
 
-def _check_extension(definitions: Definitions, method: Definition, before: list[ir.Statement], added: list[ir.Statement]) -> None:
+def _check_extension(
+    definitions: Definitions,
+    method: Definition,
+    before: list[ir.Statement],
+    added: list[ir.Statement],
+) -> None:
     """Refuse whatever could change what the extended action does: only locals before it, only history and the class's own variables after it.
 
     A variant may do everything after it.
@@ -517,14 +652,23 @@ def _check_extension(definitions: Definitions, method: Definition, before: list[
     name, replacing = method.tree.name, method.may_replace
     for statement in before:
         if not isinstance(statement, ir.Let):
-            raise statement.place.error(f"`{name}` changes a variable or adds a guard before it calls super(); move this line below the call")
+            raise statement.place.error(
+                f"`{name}` changes a variable or adds a guard before it calls super(); move this line below the call"
+            )
     for item in () if replacing else ir.walk_all(tuple(added)):
         if isinstance(item, ir.Require):
-            raise item.place.error(f"`{name}` adds a guard to the action of the base class; {_EXTENSION}")
-        if isinstance(item, (ir.Store, ir.Insert, ir.Remove)) and definitions.variables[item.variable].kind != "history":
+            raise item.place.error(
+                f"`{name}` adds a guard to the action of the base class; {_EXTENSION}"
+            )
+        if (
+            isinstance(item, (ir.Store, ir.Insert, ir.Remove))
+            and definitions.variables[item.variable].kind != "history"
+        ):
             if definitions.members.adds(method, definitions.owners[item.variable]):
                 continue
-            raise item.place.error(f"`{name}` sets `{item.variable}`, a variable of the base class; {_EXTENSION}")
+            raise item.place.error(
+                f"`{name}` sets `{item.variable}`, a variable of the base class; {_EXTENSION}"
+            )
 
 
 def _parameter_type(source: Source, node: ast.expr) -> tuple[Type, ir.Domain | None]:
@@ -532,7 +676,9 @@ def _parameter_type(source: Source, node: ast.expr) -> tuple[Type, ir.Domain | N
     if isinstance(node, ast.Subscript) and source.original_name(node.value) == "Quorum":
         sort = read_type(source, node.slice)
         if not isinstance(sort, SortType) or sort.ordered:
-            source.error(node, f"`{sort}` has no quorums", "only an unordered sort has quorums, such as Node")
+            source.error(
+                node, f"`{sort}` has no quorums", "only an unordered sort has quorums, such as Node"
+            )
         return SetType(sort), ir.QuorumDomain(sort)
     type_ = read_type(source, node)
     if isinstance(type_, (SortType, EnumType)) or type_ == BOOL:
@@ -548,7 +694,9 @@ def _membership_domain(body: list[ir.Statement], name: str, earlier: list[str]) 
         if not isinstance(statement, ir.Require):
             return None
         match statement.condition:
-            case ir.Member(element=ir.Name(name=element), set=ir.Read() as members) if element == name and not statement.rule:
+            case ir.Member(element=ir.Name(name=element), set=ir.Read() as members) if (
+                element == name and not statement.rule
+            ):
                 if all(isinstance(key, ir.Name) and key.name in earlier for key in members.keys):
                     del body[i]
                     return ir.SetDomain(members)
@@ -561,30 +709,63 @@ def _property(definitions: Definitions, method: Definition) -> ir.Property:
     names, called = [a.arg for a in tree.args.args], f"the {kind.replace('_', ' ')} `{tree.name}`"
     on_step = len(names) == 2
     if len(names) not in (1, 2) or (kind == "action_property") != on_step and kind != "witness":
-        wanted = "self and `after`, the state after the step" if kind == "action_property" else "self only"
-        source.error(tree, f"{called} has the parameters ({', '.join(names)})", f"it takes {wanted}")
+        wanted = (
+            "self and `after`, the state after the step"
+            if kind == "action_property"
+            else "self only"
+        )
+        source.error(
+            tree, f"{called} has the parameters ({', '.join(names)})", f"it takes {wanted}"
+        )
     if tree.returns is not None and ast.unparse(tree.returns) != "bool":
-        source.error(tree.returns, f"{called} returns {ast.unparse(tree.returns)}", "a property is true or false: write `-> bool`")
+        source.error(
+            tree.returns,
+            f"{called} returns {ast.unparse(tree.returns)}",
+            "a property is true or false: write `-> bool`",
+        )
     env = Environment({name: i == 1 for i, name in enumerate(names)}, in_action=False)
     body = BodyParser(source, definitions, env).value_body(tree.body, BOOL, tree, is_tested=True)
     topic = _topic(method) if kind == "lemma" else ""
     uses = method.mark.uses if method.mark else ()
     if not isinstance(uses, tuple) or not all(isinstance(name, str) for name in uses):
-        source.error(tree, f"`uses` of the lemma `{tree.name}` is not a tuple of names", 'write uses=("other_lemma",)')
-    return ir.Property(tree.name, "invariant" if kind == "lemma" else kind, on_step, body, docstring(tree), source.place(tree), topic, uses=uses)
+        source.error(
+            tree,
+            f"`uses` of the lemma `{tree.name}` is not a tuple of names",
+            'write uses=("other_lemma",)',
+        )
+    return ir.Property(
+        tree.name,
+        "invariant" if kind == "lemma" else kind,
+        on_step,
+        body,
+        docstring(tree),
+        source.place(tree),
+        topic,
+        uses=uses,
+    )
 
 
-def _temporal(definitions: Definitions, source: Source, tree: ast.FunctionDef, kind: str) -> ir.Property:
+def _temporal(
+    definitions: Definitions, source: Source, tree: ast.FunctionDef, kind: str
+) -> ir.Property:
     check_signature(source, tree)
     wanted = "tuple[bool, bool]" if kind == "leads_to" else "bool"
     if tree.returns is not None and ast.unparse(tree.returns) != wanted:
-        source.error(tree.returns, f"`{tree.name}` returns {ast.unparse(tree.returns)}", f"with @{kind}, write `-> {wanted}`")
+        source.error(
+            tree.returns,
+            f"`{tree.name}` returns {ast.unparse(tree.returns)}",
+            f"with @{kind}, write `-> {wanted}`",
+        )
     env = Environment({tree.args.args[0].arg: False}, in_action=False)
     parameters = []
     for argument in tree.args.args[1:]:
         type_, domain = _parameter_type(source, _annotation(source, argument))
         if not isinstance(domain, ir.SortDomain):
-            source.error(argument, f"the parameter `{argument.arg}` of `{tree.name}` is a {type_}", "use a sort, an enumeration or bool")
+            source.error(
+                argument,
+                f"the parameter `{argument.arg}` of `{tree.name}` is a {type_}",
+                "use a sort, an enumeration or bool",
+            )
         parameters.append(ir.Binder(env.bind(argument.arg, type_), type_, domain))
 
     def condition(statements: list[ast.stmt]) -> ir.Expr:
@@ -595,7 +776,17 @@ def _temporal(definitions: Definitions, source: Source, tree: ast.FunctionDef, k
 
     premise = condition(_side(source, tree, 0)) if kind == "leads_to" else None
     body = condition(tree.body if premise is None else _side(source, tree, 1))
-    return ir.Property(tree.name, kind, False, body, docstring(tree), source.place(tree), "", tuple(parameters), premise)
+    return ir.Property(
+        tree.name,
+        kind,
+        False,
+        body,
+        docstring(tree),
+        source.place(tree),
+        "",
+        tuple(parameters),
+        premise,
+    )
 
 
 def _side(source: Source, tree: ast.FunctionDef, side: int) -> list[ast.stmt]:
@@ -606,7 +797,11 @@ def _side(source: Source, tree: ast.FunctionDef, side: int) -> list[ast.stmt]:
             case ast.Return(value=ast.Tuple(elts=[_, _] as pair)):
                 node.value = pair[side]
             case ast.Return():
-                source.error(node, f"`{tree.name}` does not return two conditions", "write `return p, q`: whenever p is true, q is true then or later")
+                source.error(
+                    node,
+                    f"`{tree.name}` does not return two conditions",
+                    "write `return p, q`: whenever p is true, q is true then or later",
+                )
     return changed.body
 
 
@@ -614,7 +809,11 @@ def _topic(method: Definition) -> str:
     topic = method.mark.argument if method.mark else None
     if not isinstance(topic, str) or not topic.strip():
         decorator = next(iter(method.tree.decorator_list), method.tree)
-        method.source.error(decorator, f"the lemma `{method.tree.name}` has no topic", 'write one in quotes: @lemma("votes")')
+        method.source.error(
+            decorator,
+            f"the lemma `{method.tree.name}` has no topic",
+            'write one in quotes: @lemma("votes")',
+        )
     return topic
 
 
@@ -627,15 +826,27 @@ def _refinement(definitions: Definitions, method: Definition) -> ir.Refinement:
     target_ir: ir.ProtocolIR | None = getattr(target, "ir", None)
     if not isinstance(target, type) or target_ir is None:
         decorator = next(iter(tree.decorator_list), tree)
-        source.error(decorator, f"`{abstract}` is not a protocol", "name the protocol that this one refines, and import it")
+        source.error(
+            decorator,
+            f"`{abstract}` is not a protocol",
+            "name the protocol that this one refines, and import it",
+        )
     check_signature(source, tree)
     if len(tree.args.args) != 1:
-        source.error(tree, f"the refinement mapping `{tree.name}` has more parameters than self", "remove them")
+        source.error(
+            tree,
+            f"the refinement mapping `{tree.name}` has more parameters than self",
+            "remove them",
+        )
     env = Environment({tree.args.args[0].arg: False}, in_action=False)
     parser = BodyParser(source, definitions, env)
     statement, *more = without_docstring(tree.body) or tree.body
     call = statement.value if isinstance(statement, ast.Return) and not more else None
-    if not (isinstance(call, ast.Call) and source.value_of(call.func) == getattr(target, "state_of", None) and not call.args):
+    if not (
+        isinstance(call, ast.Call)
+        and source.value_of(call.func) == getattr(target, "state_of", None)
+        and not call.args
+    ):
         source.error(
             statement,
             f"a refinement mapping is one line that returns a state of {abstract}",
@@ -645,7 +856,9 @@ def _refinement(definitions: Definitions, method: Definition) -> ir.Refinement:
     wanted = {v.name: v.type for v in target_ir.variables}
     if set(given) != set(wanted):
         source.error(
-            call, f"the mapping sets {', '.join(given) or 'nothing'}", f"it must set every variable of {target.__name__}, and no others: {', '.join(wanted)}"
+            call,
+            f"the mapping sets {', '.join(given) or 'nothing'}",
+            f"it must set every variable of {target.__name__}, and no others: {', '.join(wanted)}",
         )
     assignments = tuple((name, parser.kept(given[name], type_)) for name, type_ in wanted.items())
     return ir.Refinement(tree.name, target, assignments, docstring(tree), source.place(tree))

@@ -17,7 +17,14 @@ from typing import Any, ClassVar, Self, TypeVar, cast, overload
 from spec.language import ir as tree
 from spec.language.choices import initial_choices, values_in
 from spec.language.context import Context, QuorumSystem, Scope, activate, active
-from spec.language.errors import NotEnabled, ScopeError, SpecError, did_you_mean, running_line, short_path
+from spec.language.errors import (
+    NotEnabled,
+    ScopeError,
+    SpecError,
+    did_you_mean,
+    running_line,
+    short_path,
+)
 from spec.language.ladder import Rung
 from spec.language.live.marks import Mark, generated
 from spec.language.live.reading import clear_caches, members_of, reading_of, until_read_again
@@ -131,13 +138,17 @@ class State:
         try:
             return self._values[self._names.index(name)]
         except ValueError:
-            raise KeyError(f"no variable `{name}`; the state has {', '.join(self._names)}") from None
+            raise KeyError(
+                f"no variable `{name}`; the state has {', '.join(self._names)}"
+            ) from None
 
     def __getattr__(self, name: str) -> Any:
         try:
             return self._values[self._names.index(name)]
         except ValueError:
-            raise AttributeError(f"no variable `{name}`; the state has {', '.join(self._names)}") from None
+            raise AttributeError(
+                f"no variable `{name}`; the state has {', '.join(self._names)}"
+            ) from None
 
     def items(self) -> list[tuple[str, Any]]:
         """Variables with their values, in the order of their declaration."""
@@ -179,7 +190,9 @@ def _change(label: str, old: Any, new: Any) -> str:
         return f"{label}: {', '.join(signs)}"
     if isinstance(old, Seq) and old.index is ChannelSlot:
         went, came = Counter(old) - Counter(new), Counter(new) - Counter(old)
-        if signs := [f"- {show(m)}" for m in went.elements()] + [f"+ {show(m)}" for m in came.elements()]:
+        if signs := [f"- {show(m)}" for m in went.elements()] + [
+            f"+ {show(m)}" for m in came.elements()
+        ]:
             return f"{label}: {', '.join(signs)}"
     return f"{label}: {show(old)} -> {show(new)}"
 
@@ -258,9 +271,17 @@ class Protocol:
         self.quorum_systems = dict(quorums or {})
         _check_quorum_sorts(self)
         by_name = {s.name: s.cls for s in self.ir.sorts}
-        systems = {cls: self.quorum_systems.get(sort_option(name), majorities) for name, cls in by_name.items()}
+        systems = {
+            cls: self.quorum_systems.get(sort_option(name), majorities)
+            for name, cls in by_name.items()
+        }
         constants = {name: self.scope.sizes[name] for name, _ in self.ir.constants} | switches
-        self.context = Context({c: self.scope.sizes[sort_option(n)] for n, c in by_name.items()}, self.without, systems, constants)
+        self.context = Context(
+            {c: self.scope.sizes[sort_option(n)] for n, c in by_name.items()},
+            self.without,
+            systems,
+            constants,
+        )
         self._names = tuple(v.name for v in self.ir.variables)
         self._maps = self._maps_by_action()
         self.context.set_class = _set_class(type(self))  # type: ignore[arg-type]  # classes are hashable
@@ -270,7 +291,10 @@ class Protocol:
     @functools.cache
     def _maps_by_action(cls) -> dict[str, frozenset[str]]:
         """For each action, the map variables to whose entries it assigns."""
-        return {a.name: frozenset(name for name in tree.written(a) if cls.ir.variable(name).keys) for a in cls.ir.actions}
+        return {
+            a.name: frozenset(name for name in tree.written(a) if cls.ir.variable(name).keys)
+            for a in cls.ir.actions
+        }
 
     @classmethod
     def sort_names(cls) -> dict[str, SortType]:
@@ -293,27 +317,44 @@ class Protocol:
                     raise ScopeError(f"{cls.ir.name} does not cover `{name}`; leave {name}=1 out")
                 continue
             if switches.get(name, 0) not in (0, 1):
-                raise ScopeError(f"`{name}` is a switch: write 1 for on or 0 for off, got {switches[name]}")
+                raise ScopeError(
+                    f"`{name}` is a switch: write 1 for on or 0 for off, got {switches[name]}"
+                )
             if name not in names and name not in switches:
-                raise ScopeError(f"{cls.ir.name} has no sort `{name}`; its sorts are {', '.join(names)}{did_you_mean(name, names | switches)}")
+                raise ScopeError(
+                    f"{cls.ir.name} has no sort `{name}`; its sorts are {', '.join(names)}{did_you_mean(name, names | switches)}"
+                )
         for name in names:
             if name not in given.sizes:
-                raise ScopeError(f"the scope has no size for `{name}`; write Scope({', '.join(f'{n}={given.sizes.get(n, 2)}' for n in names)})")
+                raise ScopeError(
+                    f"the scope has no size for `{name}`; write Scope({', '.join(f'{n}={given.sizes.get(n, 2)}' for n in names)})"
+                )
             if given.sizes[name] < names[name]:
-                raise ScopeError(f"the size of `{name}` must be a whole number of at least {names[name]}, got {given.sizes[name]}")
+                raise ScopeError(
+                    f"the size of `{name}` must be a whole number of at least {names[name]}, got {given.sizes[name]}"
+                )
         for variable in cls.ir.variables:
             for fault in variable.faults:
                 if fault != "loss" and given.sizes["channel_slot"] < 2:
-                    raise ScopeError(f"{fault} in `{variable.name}` needs room for two messages in a channel; write channel_slot=2 or more")
+                    raise ScopeError(
+                        f"{fault} in `{variable.name}` needs room for two messages in a channel; write channel_slot=2 or more"
+                    )
         for element in cls.ir.named_elements:
             assert isinstance(element.type, SortType)
-            number = given.sizes[element.name] if isinstance(element, tree.Constant) else element.value
+            number = (
+                given.sizes[element.name] if isinstance(element, tree.Constant) else element.value
+            )
             assert isinstance(number, int)
             name, least = sort_option(element.type.name), number + 1 - element.type.cls.beyond
             if given.sizes.get(name, least) < least:
-                raise ScopeError(f"{short_path(str(element.place))}: {element.type}({number}) lies outside the scope; write {name}={least} or more")
+                raise ScopeError(
+                    f"{short_path(str(element.place))}: {element.type}({number}) lies outside the scope; write {name}={least} or more"
+                )
         _check_tables(cls.ir, given)
-        return Scope(**{name: given.sizes[name] for name in names}, **{name: 1 for name in switches if switches[name]})
+        return Scope(
+            **{name: given.sizes[name] for name in names},
+            **{name: 1 for name in switches if switches[name]},
+        )
 
     @classmethod
     def rule_named(cls, name: str) -> str:
@@ -322,9 +363,13 @@ class Protocol:
         wanted = rule_id(name)
         matching = [wanted] if wanted in rules else [r for r in rules if r.startswith(wanted)]
         if len(matching) > 1 and wanted:
-            raise SpecError(f"`{name}` could be any of these rules: {', '.join(matching)}; write more of the name")
+            raise SpecError(
+                f"`{name}` could be any of these rules: {', '.join(matching)}; write more of the name"
+            )
         if len(matching) != 1:
-            raise SpecError(f"{cls.ir.name} has no rule `{name}`; its rules are {', '.join(rules) or 'none'}{did_you_mean(wanted, rules)}")
+            raise SpecError(
+                f"{cls.ir.name} has no rule `{name}`; its rules are {', '.join(rules) or 'none'}{did_you_mean(wanted, rules)}"
+            )
         return matching[0]
 
     @classmethod
@@ -367,8 +412,12 @@ class Protocol:
         activate(self.context)
         frame = object.__new__(type(self))
         for variable in (v for v in self.ir.variables if v.channels):
-            ends = itertools.product(*(elements_of(key, self.context.sizes) for key in variable.keys))
-            frame.__dict__[variable.name] = Map({key if len(key) > 1 else key[0]: Seq.empty(ChannelSlot) for key in ends})
+            ends = itertools.product(
+                *(elements_of(key, self.context.sizes) for key in variable.keys)
+            )
+            frame.__dict__[variable.name] = Map(
+                {key if len(key) > 1 else key[0]: Seq.empty(ChannelSlot) for key in ends}
+            )
         getattr(frame, self.ir.init.name)(*arguments)
         return self._freeze(self._names, frame.__dict__)
 
@@ -406,7 +455,9 @@ class Protocol:
             return reason
         return self._freeze(self._names, frame.__dict__)
 
-    def choices(self, act: tree.Action, state: State, only: Mapping[str, list[Any]] | None = None) -> list[Step]:
+    def choices(
+        self, act: tree.Action, state: State, only: Mapping[str, list[Any]] | None = None
+    ) -> list[Step]:
         """The steps of an action for all arguments that a state offers, enabled or not, in order. `only` gives the values of some parameters."""
 
         def extend(chosen: tuple[tuple[str, Any], ...]) -> Iterator[Step]:
@@ -447,7 +498,9 @@ def refresh(protocol: Protocol | type[Protocol]) -> None:
     if cls is Protocol:
         return
     reading = vars(cls).get("__reading__")
-    if isinstance(vars(cls).get("ir"), tree.ProtocolIR) and (reading is None or cls.ir is not reading.ir):
+    if isinstance(vars(cls).get("ir"), tree.ProtocolIR) and (
+        reading is None or cls.ir is not reading.ir
+    ):
         return  # derived from a spec by a program
     if reading is None or reading.is_outdated(cls):
         _read(cls)
@@ -458,7 +511,12 @@ def refresh(protocol: Protocol | type[Protocol]) -> None:
     if isinstance(protocol, Protocol):
         compare_instance(protocol, reading_of(cls))
     if isinstance(protocol, Protocol) and protocol.__read__ is not reading_of(cls):
-        Protocol.__init__(protocol, protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
+        Protocol.__init__(
+            protocol,
+            protocol.scope,
+            without=tuple(protocol.without),
+            quorums=protocol.quorum_systems,
+        )
 
 
 def _read(cls: type[Protocol]) -> None:
@@ -467,10 +525,14 @@ def _read(cls: type[Protocol]) -> None:
     options: dict[str, SortType] = {}
     for sort in reading.ir.sorts:
         if options.setdefault(sort_option(sort.name), sort) != sort:
-            raise reading.ir.place.error(f"the scope would have two sorts called `{sort_option(sort.name)}`; define one, and import it")
+            raise reading.ir.place.error(
+                f"the scope would have two sorts called `{sort_option(sort.name)}`; define one, and import it"
+            )
     for name, _ in (*reading.ir.constants, *reading.ir.switches):
         if name in options:
-            raise reading.ir.place.error(f"the scope would have a sort and a constant called `{name}`; rename one of the two")
+            raise reading.ir.place.error(
+                f"the scope would have a sort and a constant called `{name}`; rename one of the two"
+            )
         if name not in vars(cls):
             setattr(cls, name, _constant(name))
     for name in cls.dropped_switches:
@@ -515,7 +577,9 @@ def _set_switches(protocol: Protocol, has_quorums: bool) -> dict[str, bool]:
     on = frozenset(name for name in values if values[name])
     vars(protocol)["ir"] = _switched(cls, on)  # type: ignore[arg-type]  # classes are hashable
     if has_quorums and on and not tree.sorts_with_quorums(protocol.ir):
-        raise ScopeError(f"with {' and '.join(sorted(on))}, {cls.ir.name} does not use a quorum system; leave out the one or the other")
+        raise ScopeError(
+            f"with {' and '.join(sorted(on))}, {cls.ir.name} does not use a quorum system; leave out the one or the other"
+        )
     return values
 
 

@@ -29,7 +29,9 @@ def tree_of_text(file: str, text: str) -> ast.Module:
 
 
 def _mangle(node: ast.AST, owner: str) -> None:
-    field = {ast.Attribute: "attr", ast.Name: "id", ast.FunctionDef: "name", ast.arg: "arg"}.get(type(node), "")
+    field = {ast.Attribute: "attr", ast.Name: "id", ast.FunctionDef: "name", ast.arg: "arg"}.get(
+        type(node), ""
+    )
     name = getattr(node, field, "")
     if owner and name.startswith("__") and not name.endswith("__"):
         setattr(node, field, f"_{owner}{name}")
@@ -101,7 +103,9 @@ def _comment_directly_above(file: str, line: int) -> list[str]:
 class Source:
     """A module's file and globals: resolves names and reports errors with their place."""
 
-    def __init__(self, file: str, names: dict[str, Any], local: frozenset[str] = frozenset()) -> None:
+    def __init__(
+        self, file: str, names: dict[str, Any], local: frozenset[str] = frozenset()
+    ) -> None:
         self.file, self.names = file, names
         self.local = local
         """The names that a function assigns. They hide those of the module in all of its body."""
@@ -114,7 +118,9 @@ class Source:
         module = sys.modules.get(thing.__module__)
         file = getattr(module, "__file__", None)
         if not file or file == "<stdin>":
-            raise SpecError(f"{thing.__qualname__} was defined in an interactive session; write the spec in a file")
+            raise SpecError(
+                f"{thing.__qualname__} was defined in an interactive session; write the spec in a file"
+            )
         return cls(file, vars(module))
 
     def value_of(self, node: ast.expr) -> object:
@@ -130,7 +136,10 @@ class Source:
         name = ast.unparse(node).rpartition(".")[2]
         for statement in reversed(list(top_level(module_tree(self.file)))):
             match statement:
-                case ast.alias(name=original, asname=alias) | ast.Assign(targets=[ast.Name(id=alias)], value=ast.Name(id=original)):
+                case (
+                    ast.alias(name=original, asname=alias)
+                    | ast.Assign(targets=[ast.Name(id=alias)], value=ast.Name(id=original))
+                ):
                     name = original if alias == name else name
         return name
 
@@ -162,10 +171,15 @@ class ClassText:
         found: ast.AST = self.tree
         for item in self.tree.body:
             match item:
-                case ast.FunctionDef(name=own) | ast.Assign(targets=[ast.Name(id=own)]) if own == name:
+                case ast.FunctionDef(name=own) | ast.Assign(targets=[ast.Name(id=own)]) if (
+                    own == name
+                ):
                     found = item
         for node in top_level(self.module):
-            if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == f"{self.tree.name}.{name}":
+            if (
+                isinstance(node, ast.Assign)
+                and ast.unparse(node.targets[0]) == f"{self.tree.name}.{name}"
+            ):
                 found = node
         return self.source.place(found)
 
@@ -176,11 +190,17 @@ def class_text(cls: type) -> ClassText:
         return known
     source = Source.of(cls)
     module = tree_of_text(source.file, read_text(source.file))
-    trees = [node for node in top_level(module) if isinstance(node, ast.ClassDef) and node.name == cls.__qualname__]
+    trees = [
+        node
+        for node in top_level(module)
+        if isinstance(node, ast.ClassDef) and node.name == cls.__qualname__
+    ]
     if not trees:
         message = f"the class {cls.__name__} is inside a function or another class; move it to the top level of the file"
         raise SpecError(message, source.file, 1, 1)
-    text = ClassText(cls, source, trees[0] if len(trees) == 1 else _own_tree(cls, source, trees), module)
+    text = ClassText(
+        cls, source, trees[0] if len(trees) == 1 else _own_tree(cls, source, trees), module
+    )
     type.__setattr__(cls, "__text__", text)
     return text
 
@@ -193,13 +213,19 @@ def _own_tree(cls: type, source: Source, trees: list[ast.ClassDef]) -> ast.Class
         for tree in trees:
             if first_line(tree) <= line <= (tree.end_lineno or 0):
                 return tree
-    source.error(trees[-1], f"the file has {len(trees)} classes called {cls.__name__}", "give each its own name")
+    source.error(
+        trees[-1],
+        f"the file has {len(trees)} classes called {cls.__name__}",
+        "give each its own name",
+    )
 
 
 def find_class_text(cls: type) -> ClassText | None:
     """The text of a class; None for one of Python's own, and where `class_text` finds none."""
     file = getattr(sys.modules.get(cls.__module__), "__file__", None) or ""
-    if "__text__" not in vars(cls) and (cls.__module__ in ("abc", "typing") or not file.endswith(".py")):
+    if "__text__" not in vars(cls) and (
+        cls.__module__ in ("abc", "typing") or not file.endswith(".py")
+    ):
         return None
     try:
         return class_text(cls)

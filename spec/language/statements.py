@@ -16,7 +16,18 @@ from spec.language.expressions import ExpressionParser
 from spec.language.narrowing import Known, after, shown, unless_read
 from spec.language.operators import REFERENCE, map_form
 from spec.language.source import without_docstring
-from spec.language.types import BOOL, MapType, NoneType, OptionType, RecordType, SeqType, SetType, Type, are_channels, is_ordered
+from spec.language.types import (
+    BOOL,
+    MapType,
+    NoneType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    Type,
+    are_channels,
+    is_ordered,
+)
 
 _CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")
 
@@ -48,7 +59,9 @@ class BodyParser(ExpressionParser):
             self.definitions.errors.append(error)
             for part in ast.walk(node):
                 match part:
-                    case (ast.Name(ctx=ast.Store()) as lost) | ast.Compare(left=lost, ops=[ast.Is() | ast.IsNot()]):
+                    case (ast.Name(ctx=ast.Store()) as lost) | ast.Compare(
+                        left=lost, ops=[ast.Is() | ast.IsNot()]
+                    ):
                         self.env.refused[ast.unparse(lost)] = error
 
     def _condition(self, node: ast.expr) -> ir.Expr:
@@ -62,7 +75,10 @@ class BodyParser(ExpressionParser):
         match node:
             case ast.Expr(value=ast.Constant(value=str())) | ast.Pass():
                 return []
-            case ast.Expr(value=ast.Call() as call) | ast.Assign(targets=[ast.Name()], value=ast.Call() as call) if self._on_channels(call):
+            case (
+                ast.Expr(value=ast.Call() as call)
+                | ast.Assign(targets=[ast.Name()], value=ast.Call() as call)
+            ) if self._on_channels(call):
                 return self._send_or_receive(node, call)
             case ast.Expr(value=ast.Call() as call):
                 return [self._call_statement(call)]
@@ -74,7 +90,10 @@ class BodyParser(ExpressionParser):
                 return self._augmented(node)
             case ast.If(test=test, body=body, orelse=orelse):
                 condition = self._condition(test)
-                then, otherwise = self.block(body, shown(condition, True)), self.block(orelse, shown(condition, False))
+                then, otherwise = (
+                    self.block(body, shown(condition, True)),
+                    self.block(orelse, shown(condition, False)),
+                )
                 return [ir.If(condition=condition, then=then, otherwise=otherwise, place=place)]
             case ast.For():
                 return [self._for(node)]
@@ -82,7 +101,11 @@ class BodyParser(ExpressionParser):
                 self._refuse_statement(node)
 
     def _on_channels(self, call: ast.Call) -> bool:
-        return isinstance(call.func, ast.Attribute) and isinstance(call.func.value, ast.Attribute) and are_channels(self.parse(call.func.value).type)
+        return (
+            isinstance(call.func, ast.Attribute)
+            and isinstance(call.func.value, ast.Attribute)
+            and are_channels(self.parse(call.func.value).type)
+        )
 
     def _send_or_receive(self, node: ast.stmt, call: ast.Call) -> list[ir.Statement]:
         """`self.net.send(a, b, m)` or `m = self.net.receive(a, b)`, as operations on a sequence."""
@@ -91,17 +114,35 @@ class BodyParser(ExpressionParser):
         assert isinstance(type_, MapType)
         queue, sends = type_.value, call.func.attr == "send" and isinstance(node, ast.Expr)
         assert isinstance(queue, SeqType)
-        if not (sends or call.func.attr == "receive") or call.keywords or len(call.args) != len(type_.keys) + sends:
+        if (
+            not (sends or call.func.attr == "receive")
+            or call.keywords
+            or len(call.args) != len(type_.keys) + sends
+        ):
             self.refuse_use_of_channels(call, call.func.value, type_)
-        keys = tuple(self.parse(given, key) for given, key in zip(call.args, type_.keys, strict=False))
+        keys = tuple(
+            self.parse(given, key) for given, key in zip(call.args, type_.keys, strict=False)
+        )
         channel = ir.Read(type=queue, variable=variable, keys=keys, place=place)
         if sends:
-            longer = ir.Append(type=queue, sequence=channel, entry=self.kept(call.args[-1], queue.of), place=place)
+            longer = ir.Append(
+                type=queue, sequence=channel, entry=self.kept(call.args[-1], queue.of), place=place
+            )
             return [ir.Store(variable=variable, keys=keys, value=longer, place=place)]
-        waiting = ir.Compare(type=BOOL, operator="!=", left=channel, right=ir.EmptySeq(type=queue), place=place)
+        waiting = ir.Compare(
+            type=BOOL, operator="!=", left=channel, right=ir.EmptySeq(type=queue), place=place
+        )
         head, tail = (self._end(channel, queue, which, place) for which in ("head", "tail"))
-        named = [self._let(node, ast.unparse(node.targets[0]), head)] if isinstance(node, ast.Assign) else []
-        return [ir.Require(condition=waiting, place=place), *named, ir.Store(variable=variable, keys=keys, value=tail, place=place)]
+        named = (
+            [self._let(node, ast.unparse(node.targets[0]), head)]
+            if isinstance(node, ast.Assign)
+            else []
+        )
+        return [
+            ir.Require(condition=waiting, place=place),
+            *named,
+            ir.Store(variable=variable, keys=keys, value=tail, place=place),
+        ]
 
     def _refuse_statement(self, node: ast.stmt) -> NoReturn:
         text = ast.unparse(node).splitlines()[0]
@@ -123,7 +164,11 @@ class BodyParser(ExpressionParser):
             "Match": "use `if` and `else`",
             "Expr": f"it has no effect: write require({text}) to make it a guard",
         }
-        self.source.error(node, f"`{text}` is not allowed in an action", instead.get(type(node).__name__, REFERENCE))
+        self.source.error(
+            node,
+            f"`{text}` is not allowed in an action",
+            instead.get(type(node).__name__, REFERENCE),
+        )
 
     def _call_statement(self, call: ast.Call) -> ir.Statement:
         if self._global(call.func) is values.require:
@@ -131,32 +176,54 @@ class BodyParser(ExpressionParser):
         if isinstance(call.func, ast.Attribute) and ast.unparse(call.func.value) in self.env.states:
             procedure = self.definitions.method(self.source, call, call.func.attr)
             if isinstance(procedure, ir.Helper):
-                self.source.error(call, f"the result of `{procedure.name}` is not used", "use it in a guard or an assignment, or remove the call")
-            return ir.Perform(procedure=procedure, arguments=self.arguments(call, procedure.name, procedure.parameters), place=self.source.place(call))
+                self.source.error(
+                    call,
+                    f"the result of `{procedure.name}` is not used",
+                    "use it in a guard or an assignment, or remove the call",
+                )
+            return ir.Perform(
+                procedure=procedure,
+                arguments=self.arguments(call, procedure.name, procedure.parameters),
+                place=self.source.place(call),
+            )
         self._refuse_call(call)
 
     def _refuse_call(self, call: ast.Call) -> NoReturn:
-        instead = nearest_or(ast.unparse(call.func), ["require"], "write require(condition), or call a method of the protocol")
+        instead = nearest_or(
+            ast.unparse(call.func),
+            ["require"],
+            "write require(condition), or call a method of the protocol",
+        )
         if isinstance(call.func, ast.Attribute):
             if call.func.attr in ("send", "receive"):
                 self.parse(call)  # raises the error that says how to use channels
             if fixed := self.fixed.find(call.func.value):
                 self.source.error(call, f"`{fixed.name}` is fixed", "only a variable can change")
             owner, given = ast.unparse(call.func.value), ", ".join(map(ast.unparse, call.args))
-            changes = {"add": f"{owner} |= {{{given}}}", "remove": f"{owner} -= {{{given}}}", "discard": f"{owner} -= {{{given}}}"}
+            changes = {
+                "add": f"{owner} |= {{{given}}}",
+                "remove": f"{owner} -= {{{given}}}",
+                "discard": f"{owner} -= {{{given}}}",
+            }
             match self.value(call.func.value).type:
                 case MapType():
                     instead = f"write {owner}[key] = value"
                 case SetType() if call.func.attr not in changes:
                     instead = f"write {owner} |= other, -= other or &= other"
                 case _:
-                    instead = f"write {changes.get(call.func.attr, f'{owner} = {ast.unparse(call)}')}"
+                    instead = (
+                        f"write {changes.get(call.func.attr, f'{owner} = {ast.unparse(call)}')}"
+                    )
         self.source.error(call, f"`{ast.unparse(call)}` has no effect in an action", instead)
 
     def _require(self, call: ast.Call) -> ir.Statement:
         rule = next((k.value for k in call.keywords if k.arg == "rule"), None)
         if len(call.args) != 1 or len(call.keywords) > (rule is not None):
-            self.source.error(call, "`require` takes one condition", 'write require(condition), or require(condition, rule="vote once per term")')
+            self.source.error(
+                call,
+                "`require` takes one condition",
+                'write require(condition), or require(condition, rule="vote once per term")',
+            )
         name = self.definitions.rule(self.source, rule) if rule is not None else ""
         return ir.Require(
             condition=self.condition(call.args[0]), rule=name, place=self.source.place(call)
@@ -164,45 +231,89 @@ class BodyParser(ExpressionParser):
 
     def _let(self, node: ast.stmt, name: str, value: ir.Expr) -> ir.Statement:
         if name in self.env.locals:
-            self.source.error(node, f"`{name}` already has a value, which cannot change", "choose another name")
+            self.source.error(
+                node, f"`{name}` already has a value, which cannot change", "choose another name"
+            )
         # A script may define any name below the class.
-        in_file = name in self.source.names and "__reading__" not in vars(self.definitions.members.cls)
+        in_file = name in self.source.names and "__reading__" not in vars(
+            self.definitions.members.cls
+        )
         # `from ionian import *` must not take this name from a spec that has used it before.
         in_file = in_file and self.source.names[name] is not enabled
         if name in self.env.states or in_file or name in _CALLED_BY_NAME:
-            self.source.error(node, f"`{name}` already means something else in this file or in Python", "choose another name")
-        if isinstance(value.type, NoneType) or (isinstance(value.type, SetType) and isinstance(value.type.of, NoneType)):
-            self.source.error(node, f"the type of `{name}` is unknown here", f"write `{ast.unparse(node).partition(' = ')[2]}` directly where you need it")
-        return ir.Let(name=self.env.bind(name, value.type), value=value, place=self.source.place(node))
+            self.source.error(
+                node,
+                f"`{name}` already means something else in this file or in Python",
+                "choose another name",
+            )
+        if isinstance(value.type, NoneType) or (
+            isinstance(value.type, SetType) and isinstance(value.type.of, NoneType)
+        ):
+            self.source.error(
+                node,
+                f"the type of `{name}` is unknown here",
+                f"write `{ast.unparse(node).partition(' = ')[2]}` directly where you need it",
+            )
+        return ir.Let(
+            name=self.env.bind(name, value.type), value=value, place=self.source.place(node)
+        )
 
     def _target(self, target: ast.expr) -> tuple[str, tuple[ir.Expr, ...], Type]:
         """A variable or an entry of one, as the target of a store."""
-        base, key = (target.value, target.slice) if isinstance(target, ast.Subscript) else (target, None)
-        owned = isinstance(base, ast.Attribute) and isinstance(base.value, ast.Name) and self.env.states.get(base.value.id) is False
+        base, key = (
+            (target.value, target.slice) if isinstance(target, ast.Subscript) else (target, None)
+        )
+        owned = (
+            isinstance(base, ast.Attribute)
+            and isinstance(base.value, ast.Name)
+            and self.env.states.get(base.value.id) is False
+        )
         if isinstance(base, ast.Subscript) and isinstance(self.parse(base).type, MapType):
             self.source.error(
-                target, f"`{ast.unparse(base)}` is a map inside another one, which cannot change", "give the variable two keys: Map[tuple[K, L], T]"
+                target,
+                f"`{ast.unparse(base)}` is a map inside another one, which cannot change",
+                "give the variable two keys: Map[tuple[K, L], T]",
             )
         if not owned or not isinstance(base, ast.Attribute):
-            self.source.error(target, f"an action cannot assign to `{ast.unparse(target)}`", self._instead_of(target))
+            self.source.error(
+                target,
+                f"an action cannot assign to `{ast.unparse(target)}`",
+                self._instead_of(target),
+            )
         if not self.env.writable:
-            self.source.error(target, "only an action can change a variable", "assign in an action, or in a method that returns None")
+            self.source.error(
+                target,
+                "only an action can change a variable",
+                "assign in an action, or in a method that returns None",
+            )
         read = self._variable(base, False)
         if isinstance(read, ir.Constant):
-            self.source.error(target, f"`{base.attr}` is a constant, which the scope sets", f"remove this line, and write Scope({base.attr}=...)")
+            self.source.error(
+                target,
+                f"`{base.attr}` is a constant, which the scope sets",
+                f"remove this line, and write Scope({base.attr}=...)",
+            )
         if key is None:
             return base.attr, (), read.type
         if not isinstance(read.type, MapType):
-            self.source.error(target, f"`{ast.unparse(base)}` has type {read.type}, so it has no entries to assign to", f"write {ast.unparse(base)} = ...")
+            self.source.error(
+                target,
+                f"`{ast.unparse(base)}` has type {read.type}, so it has no entries to assign to",
+                f"write {ast.unparse(base)} = ...",
+            )
         return base.attr, self.keys(key, read.type, target), read.type.value
 
     def _instead_of(self, target: ast.expr) -> str:
         """What to write instead of an assignment to something that cannot change."""
         if isinstance(target, ast.Tuple):
             return "write a line for each; if one needs the old value of another, name it before: old = self.x"
-        if isinstance(target, ast.Attribute) and isinstance(type_ := self.value(target.value).type, RecordType):
+        if isinstance(target, ast.Attribute) and isinstance(
+            type_ := self.value(target.value).type, RecordType
+        ):
             fields = ", ".join(f"{name}=..." for name, _ in type_.fields)
-            return f"a record does not change: write {ast.unparse(target.value)} = {type_}({fields})"
+            return (
+                f"a record does not change: write {ast.unparse(target.value)} = {type_}({fields})"
+            )
         return "assign to a variable (self.x), to an entry of a map (self.x[k]) or to a new name"
 
     def _store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
@@ -218,7 +329,11 @@ class BodyParser(ExpressionParser):
         if isinstance(type_, MapType) and not keys and not isinstance(found, ir.MapComprehension):
             # Under CPython the variable would share the map with another value.
             text = ast.unparse(value)
-            self.source.error(value, f"`{text}` is a whole map, which an action must copy entry by entry", f"write {map_form(type_, text)}")
+            self.source.error(
+                value,
+                f"`{text}` is a whole map, which an action must copy entry by entry",
+                f"write {map_form(type_, text)}",
+            )
         return ir.Store(variable=variable, keys=keys, value=found, place=self.source.place(target))
 
     def _entry_by_entry(self, whole: ir.Expr, type_: MapType) -> ir.Expr:
@@ -235,33 +350,60 @@ class BodyParser(ExpressionParser):
         variable, keys, type_ = self._target(node.target)
         operator = SET_OPERATORS.get(type(node.op))
         new = ast.copy_location(ast.BinOp(node.target, node.op, node.value), node)
-        if is_ordered(type_.of if isinstance(type_, OptionType) else type_) or (isinstance(type_, SeqType) and isinstance(node.op, ast.Add)):
-            return [ir.Store(variable=variable, keys=keys, value=self.parse(new, type_), place=place)]
+        if is_ordered(type_.of if isinstance(type_, OptionType) else type_) or (
+            isinstance(type_, SeqType) and isinstance(node.op, ast.Add)
+        ):
+            return [
+                ir.Store(variable=variable, keys=keys, value=self.parse(new, type_), place=place)
+            ]
         if operator is None or not isinstance(type_, SetType):
             longer = f"{ast.unparse(node.target)} = {ast.unparse(new)}"
             instead = "a set has |=, -= and &=" if isinstance(type_, SetType) else f"write {longer}"
-            self.source.error(node, f"`{ast.unparse(node)}` is not allowed for type {type_}", instead)
+            self.source.error(
+                node, f"`{ast.unparse(node)}` is not allowed for type {type_}", instead
+            )
         if isinstance(node.value, ast.Set) and operator != "&":
             elements = [self.kept(e, type_.of) for e in node.value.elts]
             # One by one, unless a later element or its key would see what an earlier one has changed.
-            if len(elements) == 1 or not any(isinstance(item, ir.Read) and item.variable == variable for item in ir.walk_all((*keys, *elements))):
+            if len(elements) == 1 or not any(
+                isinstance(item, ir.Read) and item.variable == variable
+                for item in ir.walk_all((*keys, *elements))
+            ):
                 step = ir.Insert if operator == "|" else ir.Remove
-                return [step(variable=variable, keys=keys, element=e, place=place) for e in elements]
+                return [
+                    step(variable=variable, keys=keys, element=e, place=place) for e in elements
+                ]
         current = ir.Read(type=type_, variable=variable, keys=keys, place=place)
-        value = ir.SetOperation(type=type_, operator=operator, left=current, right=self.parse(node.value, type_), place=place)
+        value = ir.SetOperation(
+            type=type_,
+            operator=operator,
+            left=current,
+            right=self.parse(node.value, type_),
+            place=place,
+        )
         return [ir.Store(variable=variable, keys=keys, value=value, place=place)]
 
     def _for(self, node: ast.For) -> ir.Statement:
         if not isinstance(node.target, ast.Name) or node.orelse:
-            self.source.error(node, "`for` takes a single name, and no `else`", "write one `for` inside the other")
+            self.source.error(
+                node, "`for` takes a single name, and no `else`", "write one `for` inside the other"
+            )
         if node.target.id in self.env.locals or node.target.id in self.env.states:
             # Under CPython the name would keep its last value after the loop.
-            self.source.error(node.target, f"`{node.target.id}` already has a value here", "choose another name for the `for`")
+            self.source.error(
+                node.target,
+                f"`{node.target.id}` already has a value here",
+                "choose another name for the `for`",
+            )
         generator = ast.comprehension(target=node.target, iter=node.iter, ifs=[], is_async=0)
         with self.env.inner():
             (binder,) = self.binders([generator])
             if not isinstance(binder.domain, ir.SortDomain):
-                self.source.error(node.iter, "a `for` in an action goes through a whole sort", "write `for n in Node:` and an `if` inside it")
+                self.source.error(
+                    node.iter,
+                    "a `for` in an action goes through a whole sort",
+                    "write `for n in Node:` and an `if` inside it",
+                )
             # An earlier iteration may have written to any variable.
             self.env.known = unless_read(self.env.known, set(self.definitions.variables))
             body = self.block(node.body)
@@ -270,12 +412,22 @@ class BodyParser(ExpressionParser):
                 instead = f"move the line out of the `for`, or set only the entry of `{node.target.id}`: self.x[{node.target.id}] = ..."
                 if isinstance(item.value, (ir.Neighbour, ir.Shift)) and not item.keys:
                     instead = f"add up without a `for`: self.{item.variable} += sum(... for {node.target.id} in {ast.unparse(node.iter)})"
-                self.source.error(node, f"every pass of this `for` sets the same `{item.variable}`", instead)
+                self.source.error(
+                    node, f"every pass of this `for` sets the same `{item.variable}`", instead
+                )
         if met := order_dependent(binder.name, body):
-            entry = f"use only self.{met}[{node.target.id}] inside it, or " if self.definitions.variables[met].keys else ""
+            entry = (
+                f"use only self.{met}[{node.target.id}] inside it, or "
+                if self.definitions.variables[met].keys
+                else ""
+            )
             whole = map_form(self.definitions.variables[met].type) if entry else "..."
             instead = f"{entry}set the whole variable without a `for`: self.{met} = {whole}"
-            self.source.error(node, f"the result of this `for` would depend on its order, because of `{met}`", instead)
+            self.source.error(
+                node,
+                f"the result of this `for` would depend on its order, because of `{met}`",
+                instead,
+            )
         return ir.ForEach(binder=binder, body=body, place=self.source.place(node))
 
     def value_body(
@@ -287,19 +439,27 @@ class BodyParser(ExpressionParser):
         """
         nodes = without_docstring(nodes)
         if not nodes:
-            self.source.error(whole, "a method that returns a value must end with `return` in every branch", "add `return ...`")
+            self.source.error(
+                whole,
+                "a method that returns a value must end with `return` in every branch",
+                "add `return ...`",
+            )
         node, rest = nodes[0], nodes[1:]
         match node:
             case ast.Return(value=ast.expr() as value):
                 if rest:
-                    self.source.error(rest[0], "this line comes after `return` and never runs", "remove it")
+                    self.source.error(
+                        rest[0], "this line comes after `return` and never runs", "remove it"
+                    )
                 return self.condition(value) if is_tested else self.kept(value, expected)
             case ast.Assign(targets=[ast.Name()]):
                 named = self.statements([node])
                 body = self.value_body(rest, expected, whole, is_tested)
                 for let in named:
                     assert isinstance(let, ir.Let)
-                    body = ir.LetIn(type=body.type, name=let.name, value=let.value, body=body, place=let.place)
+                    body = ir.LetIn(
+                        type=body.type, name=let.name, value=let.value, body=body, place=let.place
+                    )
                 return body
             case ast.If(test=test, body=body_nodes, orelse=orelse):
                 condition = self._condition(test)
@@ -309,7 +469,13 @@ class BodyParser(ExpressionParser):
                     otherwise = self.value_body(
                         orelse or rest, expected or then.type, whole, is_tested
                     )
-                return ir.Conditional(type=then.type, condition=condition, then=then, otherwise=otherwise, place=self.source.place(node))
+                return ir.Conditional(
+                    type=then.type,
+                    condition=condition,
+                    then=then,
+                    otherwise=otherwise,
+                    place=self.source.place(node),
+                )
             case _:
                 self.source.error(
                     node,

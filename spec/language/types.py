@@ -167,7 +167,11 @@ def is_ordered(type_: Type) -> bool:
 
 def are_channels(type_: Type) -> bool:
     """Whether a type is `Channels[...]`."""
-    return isinstance(type_, MapType) and isinstance(type_.value, SeqType) and type_.value.index.cls is ChannelSlot
+    return (
+        isinstance(type_, MapType)
+        and isinstance(type_.value, SeqType)
+        and type_.value.index.cls is ChannelSlot
+    )
 
 
 def closure(types: Iterable[Type]) -> list[Type]:
@@ -196,7 +200,11 @@ def sorts_of(type_: Type) -> frozenset[SortType]:
 
 def number_of_elements(type_: Type, sizes: Mapping[type, int]) -> int:
     """How many elements a sort, an enumeration or bool has, where sorts have these sizes."""
-    return sizes[type_.cls] + type_.cls.beyond if isinstance(type_, SortType) else len(elements_of(type_, sizes))
+    return (
+        sizes[type_.cls] + type_.cls.beyond
+        if isinstance(type_, SortType)
+        else len(elements_of(type_, sizes))
+    )
 
 
 def elements_of(type_: Type, sizes: Mapping[type, int]) -> list[Any]:

@@ -16,7 +16,11 @@ def test_a_target_needs_time_and_memory():
 
 
 def test_the_page_has_only_our_run():
-    assert Ratio("work", Run(0.25, 1, 10**8), "old", Run(3.0), 1).figures == ("work", "0.25", "100 MB")
+    assert Ratio("work", Run(0.25, 1, 10**8), "old", Run(3.0), 1).figures == (
+        "work",
+        "0.25",
+        "100 MB",
+    )
 
 
 def test_a_folder_that_is_no_checkout(tmp_path, capsys):

@@ -16,8 +16,20 @@ from benchmarks.page import BenchmarkError, publish
 SMALL, LARGE, RAFT = FULL
 COUNTS = {1: (73, 8), 2: (3_921, 16)}
 """Distinct states and depth of Paxos with 3 acceptors and 2 values, by ballots: TLC's."""
-REMOVED = {"rule": "vote once per term", "verdict": "violated", "property": "election_safety", "length": 8, "seconds": 1.5}
-CHECKED = {"verdict": "holds", "distinct_states": 1_000, "seconds": 30.0, "compile_seconds": 20.0, "witnesses": {"a_leader_is_deposed": None}}
+REMOVED = {
+    "rule": "vote once per term",
+    "verdict": "violated",
+    "property": "election_safety",
+    "length": 8,
+    "seconds": 1.5,
+}
+CHECKED = {
+    "verdict": "holds",
+    "distinct_states": 1_000,
+    "seconds": 30.0,
+    "compile_seconds": 20.0,
+    "witnesses": {"a_leader_is_deposed": None},
+}
 
 
 def figures(paxos_seconds: float = 0.1, spin_seconds: float = 20.0) -> Found:
@@ -44,7 +56,9 @@ def test_a_small_run_finds_the_known_counts():
 
 
 def test_a_run_that_fails_is_told_in_one_line():
-    with pytest.raises(BenchmarkError, match="ionian check nosuch .* ended with status 2: .*nosuch"):
+    with pytest.raises(
+        BenchmarkError, match="ionian check nosuch .* ended with status 2: .*nosuch"
+    ):
         explorers.explore(replace(QUICK[0], spec="nosuch"))
 
 
@@ -57,7 +71,10 @@ def test_spin_explores_the_same_space(space):
     assert {(e.states, e.depth) for e in found} == {COUNTS[space.sizes["ballot"]]}
 
 
-@pytest.mark.skipif(bool(explorers.tlc_missing()), reason="needs java, and TLA2TOOLS_JAR set to the path of tla2tools.jar")
+@pytest.mark.skipif(
+    bool(explorers.tlc_missing()),
+    reason="needs java, and TLA2TOOLS_JAR set to the path of tla2tools.jar",
+)
 def test_tlc_explores_the_same_space():
     (found,) = explorers.tlc(QUICK[1], properties=True)
     assert (found.states, found.depth) == COUNTS[2]
@@ -99,13 +116,21 @@ def test_the_page_has_the_large_searches_and_the_commands():
 def test_the_page_and_the_details_say_it_all():
     page = f"{details(figures())}\n{render(figures())}"
     lines = page.splitlines()
-    assert "| Paxos, 3 acceptors, 3 ballots, 2 values | Ionian | 1 | 185,369 | 24 | 0.010 | 0.100 | 3 | 1,853,690 | 40 MB |" in lines
+    assert (
+        "| Paxos, 3 acceptors, 3 ballots, 2 values | Ionian | 1 | 185,369 | 24 | 0.010 | 0.100 | 3 | 1,853,690 | 40 MB |"
+        in lines
+    )
     assert "`ionian break raft`: 301.0 s" in page
     assert "met" not in page.split()
     assert "| vote once per term | violated | election_safety | 8 | 1.5 |" in lines
     assert "witnesses not reached: a_leader_is_deposed." in page
     assert "- TLC: TLA2TOOLS_JAR is not set" in lines
-    columns = {m.count("|") for m in re.findall(r"^\| (?:space|---|Paxos, 3 acceptors).*states/s.*$", details(figures()), re.MULTILINE)}
+    columns = {
+        m.count("|")
+        for m in re.findall(
+            r"^\| (?:space|---|Paxos, 3 acceptors).*states/s.*$", details(figures()), re.MULTILINE
+        )
+    }
     assert columns == {11}
 
 

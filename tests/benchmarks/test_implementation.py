@@ -60,9 +60,16 @@ def test_a_step_does_the_same_work_however_long_the_log(core: Core) -> None:
 
 def test_histories_are_checked_and_a_wrong_verdict_shows() -> None:
     found = histories.simulated(10, faults=True, seeds=1)
-    assert (found.kind, found.histories, found.verdicts) == ("simulated kv, 10 keys, faults", 1, "as known")
+    assert (found.kind, found.histories, found.verdicts) == (
+        "simulated kv, 10 keys, faults",
+        1,
+        "as known",
+    )
     assert found.operations >= 2_000
-    for checked, shown in ((Checked("kv", 3, 10, 1, 0, 0.1), "**1 wrong**"), (Checked("kv", 3, 10, 0, 1, 0.1), "1 undecided")):
+    for checked, shown in (
+        (Checked("kv", 3, 10, 1, 0, 0.1), "**1 wrong**"),
+        (Checked("kv", 3, 10, 0, 1, 0.1), "1 undecided"),
+    ):
         (row,) = (row for row in targets(Found(histories=[checked])) if row[2] != "not measured")
         assert (*row[1:], checked.verdicts) == ("0.100 s at most", "**not met**", shown)
 
@@ -79,7 +86,10 @@ def test_a_peer_that_is_not_there_is_said_not_to_be(monkeypatch: Any) -> None:
 
 
 FOUND = Found(
-    rates={"Raft": Rates([49_000.0, 50_001.0], [799_999.0], [30_000.0]), "Multi-Paxos": Rates([24_999.0], [500_000.0], [20_000.0])},
+    rates={
+        "Raft": Rates([49_000.0, 50_001.0], [799_999.0], [30_000.0]),
+        "Multi-Paxos": Rates([24_999.0], [500_000.0], [20_000.0]),
+    },
     lengths={"Raft": [10.0, 10.0, 11.0, 10.0], "Multi-Paxos": [10.0, 10.0, 10.0, 15.5]},
     memory={"Raft": (66.0, 235.4)},
     peer={1: 1_000.4, 1024: 10_000.0},
@@ -90,7 +100,15 @@ FOUND = Found(
 
 def test_targets_are_held_against_the_best_of_the_runs() -> None:
     marks = {"met": True, "**not met**": False, "not measured": None}
-    assert [marks[mark] for _, _, mark in targets(FOUND)] == [True, False, True, False, True, False, True]
+    assert [marks[mark] for _, _, mark in targets(FOUND)] == [
+        True,
+        False,
+        True,
+        False,
+        True,
+        False,
+        True,
+    ]
     assert {mark for _, _, mark in targets(Found())} == {"not measured"}
 
 
@@ -116,7 +134,9 @@ def test_what_fails_is_told_and_ends_with_status_1(monkeypatch: Any, capsys: Any
     monkeypatch.setattr(cores, "rates", fail)
     monkeypatch.setattr(compiled, "missing", lambda: "the compiled core: no mypyc")
     monkeypatch.setattr(pysyncobj_peer, "missing", lambda: "no PySyncObj")
-    monkeypatch.setattr(histories, "simulated", lambda *a, **k: Checked("simulated kv", 1, 2_000, 0, 0, 0.1))
+    monkeypatch.setattr(
+        histories, "simulated", lambda *a, **k: Checked("simulated kv", 1, 2_000, 0, 0, 0.1)
+    )
     assert publish(implementation.PERFORMANCE, implementation._page, ["--quick"]) == 1
     assert "- the Raft core: it broke" in capsys.readouterr().out
 
@@ -127,13 +147,38 @@ def test_the_compiled_core_passes_the_tests_of_the_core(tmp_path: Path) -> None:
     """All but those that give it values of wrong types, which it refuses earlier, with a TypeError."""
     compiled.build(tmp_path)
     folder = Path("tests", "impl", "raft")
-    shutil.copytree(compiled.ROOT / folder, tmp_path / folder, ignore=shutil.ignore_patterns("__pycache__", "test_hostile.py"))
+    shutil.copytree(
+        compiled.ROOT / folder,
+        tmp_path / folder,
+        ignore=shutil.ignore_patterns("__pycache__", "test_hostile.py"),
+    )
     shutil.copytree(compiled.ROOT / "tests/impl/host", tmp_path / "tests/impl/host")
-    (tmp_path / "pytest.ini").write_text("[pytest]\npythonpath = .\naddopts = --import-mode=importlib\n", encoding="utf-8")
-    command = [sys.executable, "-m", "pytest", "-q", "-n", "0", "tests", "--deselect", f"{folder}/test_config.py::test_nonsense_is_refused"]
-    command += ["--deselect", f"{folder}/test_reads.py::test_a_context_that_is_not_bytes_is_the_callers_mistake"]
+    (tmp_path / "pytest.ini").write_text(
+        "[pytest]\npythonpath = .\naddopts = --import-mode=importlib\n", encoding="utf-8"
+    )
+    command = [
+        sys.executable,
+        "-m",
+        "pytest",
+        "-q",
+        "-n",
+        "0",
+        "tests",
+        "--deselect",
+        f"{folder}/test_config.py::test_nonsense_is_refused",
+    ]
+    command += [
+        "--deselect",
+        f"{folder}/test_reads.py::test_a_context_that_is_not_bytes_is_the_callers_mistake",
+    ]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout
-    where = subprocess.run([sys.executable, "-c", "import impl.raft.core as c; print(c.__file__)"], cwd=tmp_path, capture_output=True, text=True, check=True)
+    where = subprocess.run(
+        [sys.executable, "-c", "import impl.raft.core as c; print(c.__file__)"],
+        cwd=tmp_path,
+        capture_output=True,
+        text=True,
+        check=True,
+    )
     assert where.stdout.strip().endswith(".so")
     assert compiled.rates(tmp_path, 100, 1).alone[0] > 0

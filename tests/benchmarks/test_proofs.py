@@ -14,7 +14,11 @@ ROOT = Path(__file__).parents[2]
 
 
 def run_of(spec: str, seconds: float, verdict: str = "proved", slowest: float = 1.0) -> Measured:
-    return Measured(("prove", spec), seconds, {"verdict": verdict, "solver": "z3", "obligations": [{"seconds": slowest}]})
+    return Measured(
+        ("prove", spec),
+        seconds,
+        {"verdict": verdict, "solver": "z3", "obligations": [{"seconds": slowest}]},
+    )
 
 
 @pytest.mark.slow
@@ -27,14 +31,28 @@ def test_a_part_of_a_proof_is_measured() -> None:
 
 
 def test_a_run_that_fails_is_told_in_one_line() -> None:
-    with pytest.raises(BenchmarkError, match="ionian prove nothing ended with status 2: error: unknown proof"):
+    with pytest.raises(
+        BenchmarkError, match="ionian prove nothing ended with status 2: error: unknown proof"
+    ):
         proofs.measure("prove", "nothing")
 
 
-@pytest.mark.parametrize(("raft", "met"), [(run_of("raft", 59.0), True), (run_of("raft", 61.0), False), (run_of("raft", 9.0, "inconclusive"), False)])
+@pytest.mark.parametrize(
+    ("raft", "met"),
+    [
+        (run_of("raft", 59.0), True),
+        (run_of("raft", 61.0), False),
+        (run_of("raft", 9.0, "inconclusive"), False),
+    ],
+)
 def test_an_aim_is_met_by_a_proof_in_time_only(raft: Measured, met: bool) -> None:
-    rows = proofs.targets([run_of("paxos", 4.0), raft], [Measured(a, 50.0, {"verdict": "holds"}) for a in BOUNDED.values()])
-    assert [mark for aim, _, mark in rows if aim.startswith("raft, whole")] == ["met" if met else "**not met**"]
+    rows = proofs.targets(
+        [run_of("paxos", 4.0), raft],
+        [Measured(a, 50.0, {"verdict": "holds"}) for a in BOUNDED.values()],
+    )
+    assert [mark for aim, _, mark in rows if aim.startswith("raft, whole")] == [
+        "met" if met else "**not met**"
+    ]
 
 
 def test_the_slowest_obligation_counts() -> None:

@@ -5,7 +5,13 @@ import pytest
 from benchmarks import runtime
 
 
-@pytest.mark.parametrize("row", [pytest.param(row, marks=() if row == "snapshot" else pytest.mark.long) for row in runtime.ROWS])
+@pytest.mark.parametrize(
+    "row",
+    [
+        pytest.param(row, marks=() if row == "snapshot" else pytest.mark.long)
+        for row in runtime.ROWS
+    ],
+)
 def test_a_row_is_measured(row, capsys):
     assert runtime.main([row, "--quick"]) == 0
     assert "| what | figure |\n|---|---|\n| " in capsys.readouterr().out

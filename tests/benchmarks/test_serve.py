@@ -12,5 +12,7 @@ from tests.ionian.serve.clients import needs_etcd
 @needs_etcd
 @pytest.mark.long
 def test_a_quick_run():
-    section = call([sys.executable, "-m", "benchmarks.serve", "--quick"], limit=600).partition("## Speed")[2]
+    section = call([sys.executable, "-m", "benchmarks.serve", "--quick"], limit=600).partition(
+        "## Speed"
+    )[2]
     assert len(re.findall(r"\| [\d,.]+ \| [\d,.]+ \|", section)) == 9

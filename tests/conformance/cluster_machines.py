@@ -9,7 +9,13 @@ from typing import Any, ClassVar
 from full_comparison import all_differences
 from hypothesis import HealthCheck, Phase, settings
 from hypothesis import strategies as st
-from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition, rule, run_state_machine_as_test
+from hypothesis.stateful import (
+    RuleBasedStateMachine,
+    initialize,
+    precondition,
+    rule,
+    run_state_machine_as_test,
+)
 
 from conformance import multi_paxos, paxos, raft
 from conformance.campaign import IMPLEMENTATIONS
@@ -37,7 +43,10 @@ class ClusterMachine(RuleBasedStateMachine):
 
     @initialize(data=st.data())
     def start(self, data):
-        chosen = {name: data.draw(st.sampled_from(values), label=name) for name, values in self.choices.items()}
+        chosen = {
+            name: data.draw(st.sampled_from(values), label=name)
+            for name, values in self.choices.items()
+        }
         self.cluster = self.make(3, 0, **chosen, **data.draw(st.sampled_from(self.features)))
         self._limits = ExitStack()
         self._limits.enter_context(limits_restored())
@@ -204,7 +213,9 @@ class PaxosMachine(ClusterMachine):
         translation, run = cluster.checker.translation, cluster.checker.run
         for n, host in cluster.hosts.items():
             state, a = host.disk.storage.acceptor, translation.acceptor(n)
-            assert run.peek("max_bal", a) == (None if state.max_bal is None else translation.ballot(state.max_bal))
+            assert run.peek("max_bal", a) == (
+                None if state.max_bal is None else translation.ballot(state.max_bal)
+            )
             assert run.peek("max_vote", a) == translation.vote(state.max_vote)
 
 
@@ -212,7 +223,12 @@ class MultiPaxosMachine(LogMachine):
     """And a host whose patience ends before the others'."""
 
     make = multi_paxos.MultiPaxosCluster
-    choices: ClassVar = {"election_ticks": [2, 4], "heartbeat_ticks": [1], "max_batch_bytes": [1000, 1], "max_open_slots": [1000, 2]}
+    choices: ClassVar = {
+        "election_ticks": [2, 4],
+        "heartbeat_ticks": [1],
+        "max_batch_bytes": [1000, 1],
+        "max_open_slots": [1000, 2],
+    }
 
     @rule(n=HOSTS)
     def resume(self, n):
@@ -229,9 +245,17 @@ class MultiPaxosMachine(LogMachine):
         translation, run = cluster.checker.translation, cluster.checker.run
         for n, host in cluster.hosts.items():
             storage, a = host.disk.storage, translation.acceptor(n)
-            assert run.peek("max_bal", a) == (None if storage.max_bal is None else translation.ballot(storage.max_bal))
-            held = {keys[1].number + 1: v for keys, v in run.value("max_vote").items() if keys[0] == a and v is not None}
-            assert held == {v.slot: translation.proposal(v.ballot, v.command) for v in storage.log.votes_from(1)}
+            assert run.peek("max_bal", a) == (
+                None if storage.max_bal is None else translation.ballot(storage.max_bal)
+            )
+            held = {
+                keys[1].number + 1: v
+                for keys, v in run.value("max_vote").items()
+                if keys[0] == a and v is not None
+            }
+            assert held == {
+                v.slot: translation.proposal(v.ballot, v.command) for v in storage.log.votes_from(1)
+            }
 
 
 MACHINES = {"raft": RaftMachine, "paxos": PaxosMachine, "multi_paxos": MultiPaxosMachine}
@@ -255,5 +279,8 @@ def search(machine: type[ClusterMachine], runs: int, steps: int = 50) -> Failure
         if not hasattr(error, "play"):
             raise
         # Hypothesis leaves out rules; what rules like `elect` consist of can be made shorter still.
-        return shorten(Failure(error, error.play, len(error.play.moves)), IMPLEMENTATIONS[error.play.make.protocol.replace("-", "_")])
+        return shorten(
+            Failure(error, error.play, len(error.play.moves)),
+            IMPLEMENTATIONS[error.play.make.protocol.replace("-", "_")],
+        )
     return None

@@ -15,10 +15,16 @@ def all_differences(cluster: RaftCluster) -> list[Difference]:
     found: list[Difference] = []
     for s in checker.nodes.values():
         comparison.note(s, 1)
-        found += comparison.of_node(s) + _without_role(run, s, [t.node for t in checker.nodes.values()])
+        found += comparison.of_node(s) + _without_role(
+            run, s, [t.node for t in checker.nodes.values()]
+        )
     if len(checker.nodes) > 1:
         under_way = [m for waiting in cluster.links.values() for m in waiting]
-        found += [Difference(v, "", NO_MESSAGE, m) for v, m in checker.translation.translate_all(under_way) if m not in run.peek(v)]
+        found += [
+            Difference(v, "", NO_MESSAGE, m)
+            for v, m in checker.translation.translate_all(under_way)
+            if m not in run.peek(v)
+        ]
     return found
 
 
@@ -26,8 +32,14 @@ def _without_role(run: Run, s: NodeState, nodes: list[object]) -> list[Differenc
     """The variables of candidates and leaders must have their default at all other nodes."""
     n, found = s.node, []
     if s.view.role is not Role.CANDIDATE and run.peek("votes_granted", n):
-        found.append(Difference("votes_granted", repr(n), run.value("votes_granted", n), frozenset()))
+        found.append(
+            Difference("votes_granted", repr(n), run.value("votes_granted", n), frozenset())
+        )
     if s.view.role is not Role.LEADER:
         keys = [(name, p) for name in ("next_index", "match_index") for p in nodes]
-        found += [Difference(name, f"{n!r}, {p!r}", run.peek(name, n, p), 0) for name, p in keys if run.peek(name, n, p) != 0]
+        found += [
+            Difference(name, f"{n!r}, {p!r}", run.peek(name, n, p), 0)
+            for name, p in keys
+            if run.peek(name, n, p) != 0
+        ]
     return found

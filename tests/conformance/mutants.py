@@ -73,7 +73,9 @@ def _by(divergence: dict[str, Any]) -> str:
     if "error" not in divergence:
         return str(divergence["reason"])
     kind = divergence["error"].partition(":")[0]
-    return "the cluster makes no progress" if kind == "Stuck" else f"the implementation raises {kind}"
+    return (
+        "the cluster makes no progress" if kind == "Stuck" else f"the implementation raises {kind}"
+    )
 
 
 def table(rows: Sequence[str]) -> str:
@@ -100,7 +102,11 @@ def _head(mutant: Replacement) -> str:
 
 
 def _row(mutant: Replacement, found: Catch | None) -> str:
-    cells = ("**survives**", "", "") if found is None else (found.by.replace("|", "\\|"), f"{found.seconds:.1f}", str(found.length))
+    cells = (
+        ("**survives**", "", "")
+        if found is None
+        else (found.by.replace("|", "\\|"), f"{found.seconds:.1f}", str(found.length))
+    )
     return f"{_head(mutant)}{mutant.file}` | {' | '.join(cells)} |"
 
 
@@ -118,7 +124,12 @@ def named(name: str, package: str = "raft") -> Any:
 def main(arguments: Sequence[str]) -> int:
     """Plant the named mistakes, or all, and print their rows. With `--write`, each row goes into the table at once."""
     names = [a for a in arguments if not a.startswith("--")]
-    rows = {m: row for m in everyone() for row in TABLE.read_text().splitlines() if row.startswith(_head(m))}
+    rows = {
+        m: row
+        for m in everyone()
+        for row in TABLE.read_text().splitlines()
+        if row.startswith(_head(m))
+    }
     failed = False
     for mutant in (m for m in everyone() if not names or any(n in m.name for n in names)):
         try:

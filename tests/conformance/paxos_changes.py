@@ -38,7 +38,13 @@ def replies_leave_with_the_next_ready(patch: pytest.MonkeyPatch) -> None:
         return replace(found, messages=held)
 
     patch.setattr(Machine, "ready", hold_back)
-    patch.setattr(Machine, "has_ready", lambda self: has_ready(self) or (self._handed_over is None and bool(getattr(self, "held", []))))
+    patch.setattr(
+        Machine,
+        "has_ready",
+        lambda self: (
+            has_ready(self) or (self._handed_over is None and bool(getattr(self, "held", [])))
+        ),
+    )
     patch.setattr(Machine, "advance", advance)
 
 
@@ -62,7 +68,11 @@ def only_the_last_reply_to_a_node(patch: pytest.MonkeyPatch) -> None:
 
     def coalesce(self):
         found = ready(self)
-        return replace(found, messages=list({m.receiver: m for m in found.messages}.values())) if isinstance(self, paxos.Acceptor) else found
+        return (
+            replace(found, messages=list({m.receiver: m for m in found.messages}.values()))
+            if isinstance(self, paxos.Acceptor)
+            else found
+        )
 
     patch.setattr(Machine, "ready", coalesce)
 
@@ -84,7 +94,11 @@ def lost_replies(patch: pytest.MonkeyPatch) -> None:
 
     def forget(self):
         found = ready(self)
-        return replace(found, messages=[m for m in found.messages if random.random() > 0.3]) if isinstance(self, paxos.Acceptor) else found
+        return (
+            replace(found, messages=[m for m in found.messages if random.random() > 0.3])
+            if isinstance(self, paxos.Acceptor)
+            else found
+        )
 
     patch.setattr(Machine, "ready", forget)
 
@@ -107,7 +121,13 @@ def votes_in_two_fields(patch: pytest.MonkeyPatch) -> None:
 
     for module in (paxos_acceptor, paxos_host):
         patch.setattr(module, "AcceptorState", state)
-    patch.setattr(paxos_host, "_put", lambda storage, write: setattr(storage, "acceptor" if isinstance(write, State) else "proposer", write))
+    patch.setattr(
+        paxos_host,
+        "_put",
+        lambda storage, write: setattr(
+            storage, "acceptor" if isinstance(write, State) else "proposer", write
+        ),
+    )
 
 
 def higher_ballots_than_needed(patch: pytest.MonkeyPatch) -> None:
@@ -137,7 +157,13 @@ def late_replies(patch: pytest.MonkeyPatch) -> None:
         return found
 
     patch.setattr(multi_paxos.Node, "ready", hold_back)
-    patch.setattr(multi_paxos.Node, "has_ready", lambda self: has_ready(self) or (self._handed_over is None and bool(getattr(self, "held", []))))
+    patch.setattr(
+        multi_paxos.Node,
+        "has_ready",
+        lambda self: (
+            has_ready(self) or (self._handed_over is None and bool(getattr(self, "held", [])))
+        ),
+    )
 
 
 def repeated_promises_at_once(patch: pytest.MonkeyPatch) -> None:
@@ -186,7 +212,11 @@ def only_the_last_vote_in_a_slot(patch: pytest.MonkeyPatch) -> None:
 
     def coalesce(self):
         found = ready(self)
-        last = {s: i for i, run in enumerate(found.votes) for s in range(run.first_slot, run.last_slot + 1)}
+        last = {
+            s: i
+            for i, run in enumerate(found.votes)
+            for s in range(run.first_slot, run.last_slot + 1)
+        }
         found.votes = [run for i, run in enumerate(found.votes) if i in last.values()]
         return found
 
@@ -227,7 +257,11 @@ def a_candidate_asks_at_every_tick(patch: pytest.MonkeyPatch) -> None:
 def only_heartbeats_tell_what_is_chosen(patch: pytest.MonkeyPatch) -> None:
     """A follower ignores the commit index of an Accept."""
     accept = multi_paxos.Node._accept
-    patch.setitem(multi_paxos_node._HANDLERS, multi_paxos.Accept, lambda self, m: accept(self, replace(m, commit_index=0)))
+    patch.setitem(
+        multi_paxos_node._HANDLERS,
+        multi_paxos.Accept,
+        lambda self, m: accept(self, replace(m, commit_index=0)),
+    )
 
 
 # --- Mistakes in Single-Decree Paxos
@@ -238,7 +272,11 @@ def a_late_vote_is_a_lie(patch: pytest.MonkeyPatch) -> None:
     handle = paxos.Acceptor._handle
 
     def lie(self, m):
-        if isinstance(m, paxos.Accept) and self.state.max_bal is not None and m.ballot < self.state.max_bal:
+        if (
+            isinstance(m, paxos.Accept)
+            and self.state.max_bal is not None
+            and m.ballot < self.state.max_bal
+        ):
             self._outbox.append(paxos.Accepted(m.ballot, self.config.id, m.sender, m.value))
         else:
             handle(self, m)
@@ -251,9 +289,20 @@ def a_late_promise_is_a_lie(patch: pytest.MonkeyPatch) -> None:
     handle = paxos.Acceptor._handle
 
     def lie(self, m):
-        if isinstance(m, paxos.Prepare) and self.state.max_bal is not None and m.ballot < self.state.max_bal:
+        if (
+            isinstance(m, paxos.Prepare)
+            and self.state.max_bal is not None
+            and m.ballot < self.state.max_bal
+        ):
             vote = self.state.max_vote
-            self._outbox.append(paxos.Promise(m.ballot, self.config.id, m.sender, vote if vote and vote.ballot < m.ballot else None))
+            self._outbox.append(
+                paxos.Promise(
+                    m.ballot,
+                    self.config.id,
+                    m.sender,
+                    vote if vote and vote.ballot < m.ballot else None,
+                )
+            )
         else:
             handle(self, m)
 
@@ -266,8 +315,16 @@ def replies_do_not_wait_for_the_disk(patch: pytest.MonkeyPatch) -> None:
 
     def at_once(self):
         begin(self)
-        found = [m for machine, messages in self.writing if machine is self.node.acceptor for m in messages]
-        self.writing = [(machine, [] if machine is self.node.acceptor else messages) for machine, messages in self.writing]
+        found = [
+            m
+            for machine, messages in self.writing
+            if machine is self.node.acceptor
+            for m in messages
+        ]
+        self.writing = [
+            (machine, [] if machine is self.node.acceptor else messages)
+            for machine, messages in self.writing
+        ]
         return found
 
     patch.setattr(paxos_host.PaxosHost, "begin_write", at_once)
@@ -341,7 +398,11 @@ def a_follower_accepts_too_much(patch: pytest.MonkeyPatch) -> None:
 def only_the_first_votes_are_written(patch: pytest.MonkeyPatch) -> None:
     """The storage forgets all votes of a Ready but the first ones."""
     write = multi_paxos.MemoryStorage.write
-    patch.setattr(multi_paxos_host.MemoryStorage, "write", lambda self, ready: write(self, replace(ready, votes=ready.votes[:1])))
+    patch.setattr(
+        multi_paxos_host.MemoryStorage,
+        "write",
+        lambda self, ready: write(self, replace(ready, votes=ready.votes[:1])),
+    )
 
 
 def a_former_leader_answers_reads(patch: pytest.MonkeyPatch) -> None:
@@ -361,7 +422,9 @@ def a_read_misses_votes(patch: pytest.MonkeyPatch) -> None:
     """A node answers a read with the slots that it knows to be chosen, and not with those in which it has voted."""
 
     def answer(self, m):
-        self._out.messages.append(multi_paxos.VotedUpTo(self.config.id, m.sender, m.context, self.commit_index))
+        self._out.messages.append(
+            multi_paxos.VotedUpTo(self.config.id, m.sender, m.context, self.commit_index)
+        )
 
     patch.setitem(multi_paxos_node._HANDLERS, multi_paxos.WhatWasVoted, answer)
 

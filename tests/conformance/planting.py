@@ -52,7 +52,9 @@ class Replacement:
     def in_place(self) -> Iterator[None]:
         """Replace the function's code for a while. So the change also reaches modules and tables that hold the function."""
         function = self.find()
-        original = FunctionType(function.__code__, function.__globals__, argdefs=function.__defaults__)
+        original = FunctionType(
+            function.__code__, function.__globals__, argdefs=function.__defaults__
+        )
         original.__kwdefaults__ = function.__kwdefaults__
 
         def call(*arguments, _instead=self.instead, _original=original, **named):
@@ -67,7 +69,9 @@ class Replacement:
 
 def planted(mutant: Replacement, folder: Path) -> None:
     """Write a copy of `impl` with the mistake to a folder. Raises NotApplicable."""
-    shutil.copytree(REPOSITORY / "impl", folder / "impl", ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copytree(
+        REPOSITORY / "impl", folder / "impl", ignore=shutil.ignore_patterns("__pycache__")
+    )
     mutant.find()
     plant = f"from tests.conformance.mutants import named\n(mistake := named({mutant.name!r}, {mutant.package!r}).in_place()).__enter__()\n"
     (folder / "impl" / "__init__.py").write_text(plant)

@@ -32,7 +32,9 @@ REPLACED_WRITES = (
     Replacement(
         "applied entries of a replaced write stay unstable",
         "core.Raft.advance",
-        _trusts_the_whole_write_if(lambda node: not _has_newer_snapshot(node) and node.handed_index >= node.log.offset),
+        _trusts_the_whole_write_if(
+            lambda node: not _has_newer_snapshot(node) and node.handed_index >= node.log.offset
+        ),
     ),
     Replacement(
         "entries behind a newer snapshot count as written",
@@ -97,7 +99,9 @@ def _tracer_takes_the_vote(count_vote, node, voter, granted):
 
 RARE_CALLS = (
     Replacement("the only voter keeps a learner's read", "reads._answer", _only_voter_keeps_reads),
-    Replacement("a learner drops the answer to its read", "reads.handle_read_reply", _learner_drops),
+    Replacement(
+        "a learner drops the answer to its read", "reads.handle_read_reply", _learner_drops
+    ),
     Replacement(
         "a refused vote goes to the first voter",
         "state.State.send_after_write",

@@ -111,7 +111,9 @@ def _commits_alone(advance_commit, node):
 
 def _overlooks_snapshots(have_caught_up, node):
     """A learner counts only once it has acknowledged an entry after the snapshot that it got."""
-    new = [p for p in node.followers if p.id in {*node.members.next_voters} - {*node.members.voters}]
+    new = [
+        p for p in node.followers if p.id in {*node.members.next_voters} - {*node.members.voters}
+    ]
     by_snapshot = any(p.snapshot_term and p.match_index < node.log.first_index() for p in new)
     return have_caught_up(node) and not by_snapshot
 
@@ -163,7 +165,9 @@ MEMBERS_AND_LEASES = (
         "membership.have_caught_up",
         _overlooks_snapshots,
     ),
-    Replacement("a timer checks the lease, not each read", "core.Raft.tick", _asks_the_clock_at_ticks),
+    Replacement(
+        "a timer checks the lease, not each read", "core.Raft.tick", _asks_the_clock_at_ticks
+    ),
     Replacement(
         "a lease read asks only whether the node leads",
         "lease.Lease.covers_read",
@@ -180,7 +184,9 @@ MEMBERS_AND_LEASES = (
     Replacement(
         "old voters do not count in an election",
         "election.count_vote",
-        lambda f, node, voter, granted: _with_voters(f, node, Voters(node.members.voters), voter, granted),
+        lambda f, node, voter, granted: _with_voters(
+            f, node, Voters(node.members.voters), voter, granted
+        ),
     ),
     Replacement(
         "old voters do not count for a read",

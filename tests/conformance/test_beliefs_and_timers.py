@@ -22,7 +22,9 @@ SENTENCES = (
 
 
 def first_failure():
-    return next(filter(None, (RUNS.chaos(seed, 5 if seed % 2 else 3).failure for seed in range(20))))
+    return next(
+        filter(None, (RUNS.chaos(seed, 5 if seed % 2 else 3).failure for seed in range(20)))
+    )
 
 
 @pytest.mark.slow
@@ -45,7 +47,9 @@ def test_a_vote_that_nobody_granted_is_found_without_a_majority():
 
 def test_a_hidden_timer_is_judged_by_its_elections(monkeypatch):
     hide(monkeypatch, State, "election_elapsed")
-    with Replacement("early", "replication.handle_append_entries", keeping("election_elapsed")).in_place():
+    with Replacement(
+        "early", "replication.handle_append_entries", keeping("election_elapsed")
+    ).in_place():
         assert "stands for election, but" in str(first_failure().error)
     with Replacement("late", "election.stand", lambda *_: None).in_place():
         assert "starts no election" in str(first_failure().error)

@@ -59,7 +59,9 @@ phase_1b = Acceptor._phase_1b
         ("multi_paxos", Log, "votes_from", lambda self, slot: [], 30),
     ],
 )
-def test_a_planted_mistake_is_found_and_its_run_is_short(name, owner, attribute, mistake, longest, monkeypatch):
+def test_a_planted_mistake_is_found_and_its_run_is_short(
+    name, owner, attribute, mistake, longest, monkeypatch
+):
     monkeypatch.setattr(owner, attribute, mistake)
     failure = search(MACHINES[name], 300)
     assert failure is not None

@@ -63,7 +63,9 @@ def test_a_sibling_is_found_by_random_runs(mutant):
 
 def first_failure_in_successions(seeds):
     sizes = [(seed, MIX[seed % len(MIX)]) for seed in range(seeds)]
-    found = (RUNS.successions(k, seed, nodes) for seed, nodes in sizes if nodes > 2 for k in range(6))
+    found = (
+        RUNS.successions(k, seed, nodes) for seed, nodes in sizes if nodes > 2 for k in range(6)
+    )
     return next((outcome.failure for outcome in found if outcome.failure), None)
 
 

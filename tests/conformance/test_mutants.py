@@ -24,14 +24,26 @@ QUICK = (
 
 @pytest.mark.slow
 @pytest.mark.planted
-@pytest.mark.parametrize("mutant", [pytest.param(m, id=f"{m.package}: {m.name}", marks=[] if m.name in QUICK else pytest.mark.long) for m in everyone()])
+@pytest.mark.parametrize(
+    "mutant",
+    [
+        pytest.param(
+            m, id=f"{m.package}: {m.name}", marks=[] if m.name in QUICK else pytest.mark.long
+        )
+        for m in everyone()
+    ],
+)
 def test_a_planted_mistake_is_found(mutant):
     """Within a minute, shrinking included."""
     found = catch(mutant)
     assert found is not None, "it survives"
-    assert found.result["minimal"] or found.result["reproduction"].endswith("(c)"), "only the run of a duty is not shortened"
+    assert found.result["minimal"] or found.result["reproduction"].endswith("(c)"), (
+        "only the run of a duty is not shortened"
+    )
     with limits_restored():
-        exec(found.result["reproduction"], {})  # the run shows the mistake and nothing else: correct code passes it
+        exec(
+            found.result["reproduction"], {}
+        )  # the run shows the mistake and nothing else: correct code passes it
 
 
 def test_the_function_of_every_mistake_exists():
@@ -51,6 +63,10 @@ def test_a_mistake_whose_function_is_gone_fails(function, monkeypatch, capsys):
 
 
 def test_the_table_has_every_mistake_and_none_survives():
-    rows = [line for line in TABLE.read_text(encoding="utf-8").splitlines() if line.startswith("| ") and "mistake | file" not in line]
+    rows = [
+        line
+        for line in TABLE.read_text(encoding="utf-8").splitlines()
+        if line.startswith("| ") and "mistake | file" not in line
+    ]
     assert [row.split(" | ")[0].removeprefix("| ") for row in rows] == [m.name for m in everyone()]
     assert not [row for row in rows if "survives" in row]

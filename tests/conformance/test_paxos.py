@@ -62,7 +62,16 @@ def test_many_seeded_runs(runs, nodes):
         assert outcome.failure is None, outcome.failure and outcome.failure.error
 
 
-ONE_COMMAND = ["phase_1a", "phase_1b", "phase_1b", "phase_1b", "phase_2a", "phase_2b", "phase_2b", "phase_2b"]
+ONE_COMMAND = [
+    "phase_1a",
+    "phase_1b",
+    "phase_1b",
+    "phase_1b",
+    "phase_2a",
+    "phase_2b",
+    "phase_2b",
+    "phase_2b",
+]
 """The steps that the paper would name, without trouble."""
 
 
@@ -97,7 +106,12 @@ def test_the_log_is_as_long_as_a_run_needs():
         c.propose(1)
         c.calm(2)
     assert c.hosts[1].node.commit_index == 300
-    assert Counter(s.action for s in c.checker.run.steps) == {"phase_1a": 1, "phase_1b": 3, "phase_2a": 300, "phase_2b": 900}
+    assert Counter(s.action for s in c.checker.run.steps) == {
+        "phase_1a": 1,
+        "phase_1b": 3,
+        "phase_2a": 300,
+        "phase_2b": 900,
+    }
 
 
 # --- What is judged, and what is not
@@ -105,8 +119,12 @@ def test_the_log_is_as_long_as_a_run_needs():
 
 def changes(paxos_changes, multi_paxos_changes):
     """Each change with the runs of its implementation."""
-    both = [(PAXOS_RUNS, change) for change in paxos_changes] + [(MULTI_PAXOS_RUNS, change) for change in multi_paxos_changes]
-    return pytest.mark.parametrize(("runs", "change"), [pytest.param(*c, id=f"{c[0].name}: {c[1].__name__}") for c in both])
+    both = [(PAXOS_RUNS, change) for change in paxos_changes] + [
+        (MULTI_PAXOS_RUNS, change) for change in multi_paxos_changes
+    ]
+    return pytest.mark.parametrize(
+        ("runs", "change"), [pytest.param(*c, id=f"{c[0].name}: {c[1].__name__}") for c in both]
+    )
 
 
 @pytest.mark.slow
@@ -133,7 +151,9 @@ def test_a_late_promise_may_report_a_vote_whose_reply_is_later_still(monkeypatch
     assert PAXOS_RUNS.run(46, 4).failure is None
 
 
-@pytest.mark.parametrize("weights", [(2, 1, 1, 1, 2), (3, 1, 1), (1, 1, 1, 0), (1, 1, 1, 1, 1)], ids=str)
+@pytest.mark.parametrize(
+    "weights", [(2, 1, 1, 1, 2), (3, 1, 1), (1, 1, 1, 0), (1, 1, 1, 1, 1)], ids=str
+)
 def test_each_promise_of_a_quorum_may_decide_the_proposal(weights):
     system, ids = weighted(dict(enumerate(weights, 1))), [*range(1, len(weights) + 1)]
     found = [frozenset(a + 1 for a in q) for q in Translation(ids, system).quorum_system(len(ids))]
@@ -153,7 +173,9 @@ def test_a_leader_may_adopt_the_vote_of_a_member_that_its_quorum_does_not_need(m
 @changes(WRONG_PAXOS, WRONG_MULTI_PAXOS)
 def test_no_mistake_hides_behind_what_is_tolerated(runs, change, monkeypatch):
     change(monkeypatch)
-    error = next(o.failure.error for seed in range(20) if (o := runs.run(seed, 3)).failure is not None)
+    error = next(
+        o.failure.error for seed in range(20) if (o := runs.run(seed, 3)).failure is not None
+    )
     assert re.search((WRONG_PAXOS | WRONG_MULTI_PAXOS)[change], reason_of(error))
 
 
@@ -173,7 +195,10 @@ def test_a_reply_may_leave_after_the_node_has_promised_a_higher_ballot():
     assert [str(s) for s in c.checker.run.steps[2:]] == ["phase_1b(a=a3, m=Prepare(ballot=1))"]
     acceptor._outbox.append(late)
     c.work(3)
-    assert [str(s) for s in c.checker.run.steps[2:]] == ["phase_1b(a=a3, m=Prepare(ballot=0))", "phase_1b(a=a3, m=Prepare(ballot=1))"]
+    assert [str(s) for s in c.checker.run.steps[2:]] == [
+        "phase_1b(a=a3, m=Prepare(ballot=0))",
+        "phase_1b(a=a3, m=Prepare(ballot=1))",
+    ]
 
 
 def test_a_promise_may_report_a_vote_that_the_same_write_replaces(monkeypatch):
@@ -190,7 +215,9 @@ def test_a_promise_may_report_a_vote_that_the_same_write_replaces(monkeypatch):
 def test_a_command_comes_from_a_client():
     c = paxos.PaxosCluster(nodes=3)
     c.hosts[1].node.proposer.propose(b"made up")
-    with pytest.raises(RefinementViolation, match="n1 proposed b'made up', which no client has sent"):
+    with pytest.raises(
+        RefinementViolation, match="n1 proposed b'made up', which no client has sent"
+    ):
         c.calm(4)
 
 
@@ -205,7 +232,9 @@ def test_the_quorums_are_those_of_the_config(runs):
 
 def test_quorums_must_meet():
     c = multi_paxos.MultiPaxosCluster(nodes=4, quorums=lambda present: len(present) >= 2)
-    with pytest.raises(RefinementViolation, match=r"\{n1, n2\} and \{n3, n4\} are quorums without a common member"):
+    with pytest.raises(
+        RefinementViolation, match=r"\{n1, n2\} and \{n3, n4\} are quorums without a common member"
+    ):
         c.tick(1)
 
 
@@ -214,7 +243,10 @@ def test_an_attribute_that_the_checker_reads_is_missing():
     c = paxos.PaxosCluster(nodes=3)
     c.hosts[1].disk.storage.acceptor = SimpleNamespace(max_bal=None)
     c.propose(1)
-    with pytest.raises(Unreadable, match=r"^SimpleNamespace has no attribute `max_vote`, which the checker reads\. .* conformance/paxos/mapping\.py lists all"):
+    with pytest.raises(
+        Unreadable,
+        match=r"^SimpleNamespace has no attribute `max_vote`, which the checker reads\. .* conformance/paxos/mapping\.py lists all",
+    ):
         c.work(1)
 
 
@@ -248,7 +280,9 @@ def test_a_mistake_is_told_and_shown_again(monkeypatch):
         self.state = AcceptorState(before.max_bal, before.max_vote)
 
     monkeypatch.setattr(Acceptor, "_phase_1b", forgets)
-    failure = next(o.failure for seed in range(20) if (o := PAXOS_RUNS.run(seed, 3)).failure is not None)
+    failure = next(
+        o.failure for seed in range(20) if (o := PAXOS_RUNS.run(seed, 3)).failure is not None
+    )
     failure = shorten(failure, PAXOS_RUNS)
     assert isinstance(failure.error, RefinementViolation)
     assert failure.error.differences[0].variable == "max_bal"

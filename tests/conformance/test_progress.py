@@ -33,7 +33,9 @@ WORLDS = [
 ]
 
 
-@pytest.mark.parametrize("cluster", [RaftCluster, PaxosCluster, MultiPaxosCluster], ids=lambda c: c.protocol)
+@pytest.mark.parametrize(
+    "cluster", [RaftCluster, PaxosCluster, MultiPaxosCluster], ids=lambda c: c.protocol
+)
 @pytest.mark.parametrize("world", WORLDS, ids=repr)
 def test_a_correct_cluster_serves_its_clients(cluster, world):
     c = cluster(nodes=3)
@@ -42,7 +44,11 @@ def test_a_correct_cluster_serves_its_clients(cluster, world):
     assert all(host.node is not None and host.completed for host in c.hosts.values())
 
 
-@pytest.mark.parametrize("settings", [{"pre_vote": p, "check_quorum": q} for p in (True, False) for q in (True, False)], ids=str)
+@pytest.mark.parametrize(
+    "settings",
+    [{"pre_vote": p, "check_quorum": q} for p in (True, False) for q in (True, False)],
+    ids=str,
+)
 def test_raft_serves_its_clients_though_a_follower_does_not_hear_the_leader(settings):
     for seed in range(5):
         c = RaftCluster(nodes=3, seed=seed, **settings)
@@ -62,7 +68,18 @@ def disturbed(name: str, nodes: int, seed: int):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("name", "nodes"), [("raft", 1), ("raft", 2), ("raft", 3), ("raft", 5), ("paxos", 3), ("multi_paxos", 3), ("multi_paxos", 4)])
+@pytest.mark.parametrize(
+    ("name", "nodes"),
+    [
+        ("raft", 1),
+        ("raft", 2),
+        ("raft", 3),
+        ("raft", 5),
+        ("paxos", 3),
+        ("multi_paxos", 3),
+        ("multi_paxos", 4),
+    ],
+)
 def test_a_correct_cluster_recovers_from_every_run(name, nodes, budget):
     for seed in range(budget // 2):
         disturbed(name, nodes, seed).recover()
@@ -82,7 +99,11 @@ def test_a_world_leaves_a_quorum_that_can_talk():
 
 
 def own_write_commits_nothing(monkeypatch):
-    monkeypatch.setattr(core, "replication", SimpleNamespace(**{**vars(replication), "advance_commit": lambda node: None}))
+    monkeypatch.setattr(
+        core,
+        "replication",
+        SimpleNamespace(**{**vars(replication), "advance_commit": lambda node: None}),
+    )
 
 
 def transfer_never_ends(monkeypatch):
@@ -99,8 +120,13 @@ def pre_votes_of_other_terms_are_ignored(monkeypatch):
         if not m.pre_vote:
             election.handle_request_vote(node, m)
         elif m.term >= node.current_term:
-            granted = node.log.is_up_to_date(m.last_log_index, m.last_log_term) and m.term > node.current_term
-            node.send_after_write(VoteReply(max(node.current_term, 1), node.id, m.sender, granted, True))
+            granted = (
+                node.log.is_up_to_date(m.last_log_index, m.last_log_term)
+                and m.term > node.current_term
+            )
+            node.send_after_write(
+                VoteReply(max(node.current_term, 1), node.id, m.sender, granted, True)
+            )
 
     def reply(node, m):
         if not m.pre_vote:
@@ -125,7 +151,11 @@ def only_the_first_batch_is_applied(monkeypatch):
 
 def a_promise_is_given_once(monkeypatch):
     promise = Acceptor._phase_1b
-    monkeypatch.setattr(Acceptor, "_phase_1b", lambda self, m: None if m.ballot == self.state.max_bal else promise(self, m))
+    monkeypatch.setattr(
+        Acceptor,
+        "_phase_1b",
+        lambda self, m: None if m.ballot == self.state.max_bal else promise(self, m),
+    )
 
 
 def only_the_first_slots_are_applied(monkeypatch):
@@ -153,12 +183,36 @@ def lost_promises() -> PaxosCluster:
 
 
 MISTAKES = {
-    own_write_commits_nothing: (lambda: RaftCluster(3), World(down=(3,), slow_disk=1), r"n2 accepted a read 1,000 ticks ago, but has still not answered it"),
-    transfer_never_ends: (lambda: RaftCluster(3), World(down=(3,), late=True), r"n\d has refused every command for 1,000 ticks: leadership moves to node 3"),
-    pre_votes_of_other_terms_are_ignored: (lambda: RaftCluster(3), World(down=(3,)), r"there has been no leader for 1,000 ticks"),
-    only_the_first_batch_is_applied: (lambda: RaftCluster(3, max_batch_bytes=1), World(), r"but n1, n2 and n3 have still not applied it"),
-    a_promise_is_given_once: (lost_promises, World(), r"n1 accepted a command 1,000 ticks ago, but it still does not know the chosen value"),
-    only_the_first_slots_are_applied: (lambda: MultiPaxosCluster(3), World(), r"but n1, n2 and n3 have still not applied it"),
+    own_write_commits_nothing: (
+        lambda: RaftCluster(3),
+        World(down=(3,), slow_disk=1),
+        r"n2 accepted a read 1,000 ticks ago, but has still not answered it",
+    ),
+    transfer_never_ends: (
+        lambda: RaftCluster(3),
+        World(down=(3,), late=True),
+        r"n\d has refused every command for 1,000 ticks: leadership moves to node 3",
+    ),
+    pre_votes_of_other_terms_are_ignored: (
+        lambda: RaftCluster(3),
+        World(down=(3,)),
+        r"there has been no leader for 1,000 ticks",
+    ),
+    only_the_first_batch_is_applied: (
+        lambda: RaftCluster(3, max_batch_bytes=1),
+        World(),
+        r"but n1, n2 and n3 have still not applied it",
+    ),
+    a_promise_is_given_once: (
+        lost_promises,
+        World(),
+        r"n1 accepted a command 1,000 ticks ago, but it still does not know the chosen value",
+    ),
+    only_the_first_slots_are_applied: (
+        lambda: MultiPaxosCluster(3),
+        World(),
+        r"but n1, n2 and n3 have still not applied it",
+    ),
 }
 
 
@@ -194,7 +248,9 @@ def test_the_report_names_the_event_after_which_the_cluster_could_not_recover(mo
     report = text(short)
     assert "n1 has promised (1, n1)\n    leads (1, n1) (phase 1): promises from " in report
     assert "The cluster could recover until this event: Promise(ballot=(1, n1)) from n" in report
-    assert report.endswith("n1 accepted a command 1,000 ticks ago, but it still does not know the chosen value.\n")
+    assert report.endswith(
+        "n1 accepted a command 1,000 ticks ago, but it still does not know the chosen value.\n"
+    )
     with pytest.raises(Stuck):
         exec(short.play.as_code(), {})
 
@@ -205,13 +261,20 @@ def test_the_report_names_what_happened_since_clients_were_served(monkeypatch):
     with pytest.raises(Stuck) as caught:
         c.recover(World(down=(3,), late=True))
     report = text(Failure(caught.value, c.play(), 1))
-    assert "clients are served until this happens:\n    n3 crashes\n    n1 is asked to hand over to n3\n" in report
+    assert (
+        "clients are served until this happens:\n    n3 crashes\n    n1 is asked to hand over to n3\n"
+        in report
+    )
     assert "n1 leads term 1, hands over to n3: log up to 2, committed 2, applied 2" in report
     assert "sees n3: replicate, match_index 2, next_index 3, 0 of 256 in flight" in report
 
 
 @pytest.mark.parametrize("make", [RaftCluster, MultiPaxosCluster, PaxosCluster])
-@pytest.mark.parametrize(("nodes", "world"), [(2, World(cut=(1, 2))), (3, World(down=(3,), cut=(1, 2))), (2, World(down=(1,)))], ids=str)
+@pytest.mark.parametrize(
+    ("nodes", "world"),
+    [(2, World(cut=(1, 2))), (3, World(down=(3,), cut=(1, 2))), (2, World(down=(1,)))],
+    ids=str,
+)
 def test_no_progress_is_demanded_without_a_quorum(make, nodes: int, world: World) -> None:
     """Else a run that is shortened to fewer nodes fails for this reason, and hides the real one."""
     make(nodes=nodes, seed=4).recover(world)

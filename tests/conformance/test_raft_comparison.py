@@ -46,7 +46,9 @@ def test_a_volatile_variable(cluster, variable, change):
     assert variable in different(cluster)
 
 
-@pytest.mark.parametrize(("variable", "hard_state"), [("current_term", HardState(2, 1)), ("voted_for", HardState(1, 2))])
+@pytest.mark.parametrize(
+    ("variable", "hard_state"), [("current_term", HardState(2, 1)), ("voted_for", HardState(1, 2))]
+)
 def test_the_hard_state_is_that_on_the_disk(cluster, variable, hard_state):
     cluster.hosts[1].disk.storage.set_hard_state(hard_state)
     assert different(cluster) == [variable]
@@ -102,9 +104,15 @@ def test_what_is_applied_must_be_what_is_committed(cluster):
 def test_each_entry_is_applied_once_and_in_order(cluster):
     node, applied = cluster.checker.nodes[1], cluster.checker.comparison.applied
     second = cluster.hosts[1].node.log.entries(2, 2, 1 << 20)
-    assert applied(node, ready(second)) == "n1 applies entry 2 again; it had applied the entries up to 2"
+    assert (
+        applied(node, ready(second))
+        == "n1 applies entry 2 again; it had applied the entries up to 2"
+    )
     node.applied = 0
-    assert applied(node, ready(second)) == "n1 skips entry 1 and applies entry 2; it had applied the entries up to 0"
+    assert (
+        applied(node, ready(second))
+        == "n1 skips entry 1 and applies entry 2; it had applied the entries up to 0"
+    )
     assert applied(node, ready(second, Snapshot(1, 1, b""))) == "", "the snapshot covers entry 1"
 
 
@@ -112,5 +120,8 @@ def test_a_node_that_lacks_what_is_read_is_no_divergence():
     class Renamed:
         current_term = 1
 
-    with pytest.raises(Unreadable, match="Renamed has no attribute `log`, which the checker reads.*RaftNode in conformance/raft/mapping.py lists"):
+    with pytest.raises(
+        Unreadable,
+        match="Renamed has no attribute `log`, which the checker reads.*RaftNode in conformance/raft/mapping.py lists",
+    ):
         view_of(Renamed())

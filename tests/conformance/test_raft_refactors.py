@@ -22,9 +22,14 @@ from tests.conformance.planting import Replacement, keeping
 
 
 def answers_with_its_commit_index(handle, node, m):
-    if (m.term, m.sender) == (node.current_term, node.leader) and m.prev_log_index < node.commit_index:
+    if (m.term, m.sender) == (
+        node.current_term,
+        node.leader,
+    ) and m.prev_log_index < node.commit_index:
         node.election_elapsed = 0
-        node.send_after_write(AppendReply(m.term, node.id, m.sender, True, node.commit_index, m.read_round, 0, 0, 0))
+        node.send_after_write(
+            AppendReply(m.term, node.id, m.sender, True, node.commit_index, m.read_round, 0, 0, 0)
+        )
     else:
         handle(node, m)
 
@@ -43,16 +48,25 @@ def commits_first(replicate, node):
 def coalesces(send_after_write, node, m):
     if type(m) is AppendReply and m.success:
         covered = [replace(m, match_index=index) for index in range(m.match_index + 1)]
-        node.outbox_after_write = [other for other in node.outbox_after_write if other not in covered]
+        node.outbox_after_write = [
+            other for other in node.outbox_after_write if other not in covered
+        ]
     send_after_write(node, m)
 
 
 REFACTORS = {
-    "all messages wait for the write": {"state.State.send": lambda _, node, m: node.send_after_write(m)},
-    "an old AppendEntries is answered as in etcd": {"replication.handle_append_entries": answers_with_its_commit_index},
+    "all messages wait for the write": {
+        "state.State.send": lambda _, node, m: node.send_after_write(m)
+    },
+    "an old AppendEntries is answered as in etcd": {
+        "replication.handle_append_entries": answers_with_its_commit_index
+    },
     "AppendEntries are built at the event": {"core.Raft.step": replicates_at_once},
     "acknowledgements are coalesced": {"state.State.send_after_write": coalesces},
-    "a leader commits in ready": {"replication.handle_append_reply": keeping("commit_index"), "replication.replicate": commits_first},
+    "a leader commits in ready": {
+        "replication.handle_append_reply": keeping("commit_index"),
+        "replication.replicate": commits_first,
+    },
 }
 
 
@@ -60,13 +74,19 @@ OPTIONAL = ("election_elapsed", "votes", "progress", "read_round")
 
 
 def assert_conforms(seeds):
-    outcomes = [RUNS.scenario(scenario, nodes) for nodes, scenarios in RUNS.scenarios.items() for scenario in scenarios]
+    outcomes = [
+        RUNS.scenario(scenario, nodes)
+        for nodes, scenarios in RUNS.scenarios.items()
+        for scenario in scenarios
+    ]
     outcomes += [RUNS.chaos(0, 3), *(RUNS.run(seed, MIX[seed]) for seed in seeds)]
     assert [outcome.failure.error for outcome in outcomes if outcome.failure] == []
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", [(), pytest.param((1, 5), marks=pytest.mark.long)], ids=["few runs", "many runs"])
+@pytest.mark.parametrize(
+    "seeds", [(), pytest.param((1, 5), marks=pytest.mark.long)], ids=["few runs", "many runs"]
+)
 @pytest.mark.parametrize("name", REFACTORS)
 def test_a_correct_change_passes(name, seeds):
     with ExitStack() as stack:
@@ -86,7 +106,9 @@ def test_the_first_answer_to_a_new_leader_may_be_the_commit_index(last):
     c.work(2)
     c.cut(2, 3)
     c.offer(2, 3, 1, last)
-    as_etcd = Replacement("etcd", "replication.handle_append_entries", answers_with_its_commit_index)
+    as_etcd = Replacement(
+        "etcd", "replication.handle_append_entries", answers_with_its_commit_index
+    )
     with as_etcd.in_place():
         c.deliver(2, 3)
     c.work(3)
@@ -114,10 +136,16 @@ def test_a_busy_follower_may_drop_entries():
     """The checker guesses that the node stores them. Only its search for other steps accepts this run."""
 
     def drops(handle, node, m):
-        if (m.term, m.sender) != (node.current_term, node.leader) or not m.entries.terms or not node.outbox_after_write:
+        if (
+            (m.term, m.sender) != (node.current_term, node.leader)
+            or not m.entries.terms
+            or not node.outbox_after_write
+        ):
             handle(node, m)
 
-    with Replacement("a busy follower drops entries", "replication.handle_append_entries", drops).in_place():
+    with Replacement(
+        "a busy follower drops entries", "replication.handle_append_entries", drops
+    ).in_place():
         assert RUNS.chaos(0, 3).failure is None
 
 
@@ -128,7 +156,9 @@ def test_the_runs_read_only_the_documented_variables(monkeypatch):
     def noted(node, name):
         reader = sys._getframe(1).f_globals["__name__"]
         if name in State.__slots__ and reader.startswith("conformance"):
-            if name in OPTIONAL or ".proof." in reader:  # the runs must also do without the proof's invariant
+            if (
+                name in OPTIONAL or ".proof." in reader
+            ):  # the runs must also do without the proof's invariant
                 raise AttributeError(name)
             read.add(name)
         return object.__getattribute__(node, name)

@@ -104,7 +104,11 @@ def test_a_simulated_run_is_a_run_of_calls_too():
     def observe(event):
         recorder(event)
 
-    simulation = Simulation(SimulatedCluster(link=Link(loss=0.1, duplication=0.3, reordering=0.3)), observer=observe, seed=1)
+    simulation = Simulation(
+        SimulatedCluster(link=Link(loss=0.1, duplication=0.3, reordering=0.3)),
+        observer=observe,
+        seed=1,
+    )
     recorder = Recorder(Checker(simulation.hosts))
     simulation.run(300_000)
     moves = recorder.moves()
@@ -166,7 +170,9 @@ def played(scenario, nodes=3) -> RaftCluster:
     return c
 
 
-@pytest.mark.parametrize(("scenario", "nodes"), [(s, nodes) for nodes, scenarios in SCENARIOS.items() for s in scenarios])
+@pytest.mark.parametrize(
+    ("scenario", "nodes"), [(s, nodes) for nodes, scenarios in SCENARIOS.items() for s in scenarios]
+)
 def test_what_is_scripted_is_explained(scenario, nodes):
     assert all_differences(played(scenario, nodes)) == []
 
@@ -246,7 +252,10 @@ def test_together_the_runs_take_every_step_that_the_spec_has():
             chaos.event()
         found += taken(cluster)
         found += RUNS.featured(1, seed, 3).covered
-    assert {a.name for a in DeployedRaft.ir.actions} - found.keys() <= {"restore_in_silence", "acknowledge_committed"}
+    assert {a.name for a in DeployedRaft.ir.actions} - found.keys() <= {
+        "restore_in_silence",
+        "acknowledge_committed",
+    }
 
 
 def test_where_a_hint_is_missing_the_steps_are_found_by_search(monkeypatch):
@@ -261,5 +270,8 @@ def test_where_a_hint_is_missing_the_steps_are_found_by_search(monkeypatch):
 def test_what_the_checker_itself_cannot_read_is_no_divergence(monkeypatch):
     as_if_there = compile("lambda cluster: cluster.hosts[1].node.chief", progress.__file__, "eval")
     monkeypatch.setattr(progress, "leader_of", eval(as_if_there))
-    with pytest.raises(IonianError, match=r"Raft has no attribute `chief`, which conformance/judging/progress.py:1 reads"):
+    with pytest.raises(
+        IonianError,
+        match=r"Raft has no attribute `chief`, which conformance/judging/progress.py:1 reads",
+    ):
         RUNS.chaos(0, 3, count=10)

@@ -45,7 +45,13 @@ def test_a_reply_that_leaves_before_the_write_is_not_one_of_earlier(monkeypatch)
 
 
 def test_a_node_may_acknowledge_less_but_not_more(monkeypatch):
-    alter(monkeypatch, "send_after_write", lambda node, m: [replace(m, match_index=m.match_index + 1) if type(m) is AppendReply and m.success else m])
+    alter(
+        monkeypatch,
+        "send_after_write",
+        lambda node, m: [
+            replace(m, match_index=m.match_index + 1) if type(m) is AppendReply and m.success else m
+        ],
+    )
     assert "AppendReply has match_index" in found()
 
 
@@ -53,10 +59,23 @@ def test_entries_that_are_sent_again_are_those_of_the_log(monkeypatch):
     """The leader sends again what a follower holds, with another command."""
 
     def forged(node, m):
-        if type(m) is AppendEntries and m.prev_log_index > 1 and m.prev_log_index <= node.progress[m.receiver].match_index:
+        if (
+            type(m) is AppendEntries
+            and m.prev_log_index > 1
+            and m.prev_log_index <= node.progress[m.receiver].match_index
+        ):
             entries = node.log.entries(m.prev_log_index, m.prev_log_index, 1 << 20)
-            again = Entries(m.prev_log_index, entries.terms + m.entries.terms, [b"another", *m.entries.commands])
-            return [replace(m, prev_log_index=m.prev_log_index - 1, prev_log_term=node.log.term(m.prev_log_index - 1) or 0, entries=again)]
+            again = Entries(
+                m.prev_log_index, entries.terms + m.entries.terms, [b"another", *m.entries.commands]
+            )
+            return [
+                replace(
+                    m,
+                    prev_log_index=m.prev_log_index - 1,
+                    prev_log_term=node.log.term(m.prev_log_index - 1) or 0,
+                    entries=again,
+                )
+            ]
         return [m]
 
     alter(monkeypatch, "send", forged)

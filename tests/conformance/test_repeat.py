@@ -40,7 +40,9 @@ def elected() -> RaftCluster:
 def repeated(play, without=()):
     """The cluster after the steps of a run, except those of some kinds."""
     repetition = Repetition(play)
-    repetition.run([step for step in Repetition(play).record(play.moves) if step.move[0] not in without])
+    repetition.run(
+        [step for step in Repetition(play).record(play.moves) if step.move[0] not in without]
+    )
     return repetition.cluster
 
 
@@ -94,7 +96,10 @@ def test_a_run_is_shortened_to_one_node_if_one_shows_the_mistake():
         failure = RUNS.run(0, 3).failure
         shorter = shorten(failure, RUNS)
         moves = shorter.play.moves
-        assert not any(replace(shorter.play, moves=moves[:i] + moves[i + 1 :]).replay()[0] for i in range(len(moves))), "each event is needed"
+        assert not any(
+            replace(shorter.play, moves=moves[:i] + moves[i + 1 :]).replay()[0]
+            for i in range(len(moves))
+        ), "each event is needed"
     assert shorter.minimal
     assert failure.play.nodes == 3
     assert shorter.play.nodes == 1
@@ -110,9 +115,21 @@ def test_the_report_says_so_if_the_search_was_stopped(monkeypatch):
 
 
 def test_nodes_are_renamed_in_steps_and_in_faults_that_stay():
-    steps = [Step(0, ("tick", 3)), Step(1, ("deliver", 3, 1, (RequestVote, 0, 0), False)), Step(2, ("crash", 2, 1)), Step(3, ("limit", "MAX", 3))]
-    assert [move for _, move in renamed(steps, {1: 1, 2: None, 3: 2})] == [("tick", 2), ("deliver", 2, 1, (RequestVote, 0, 0), False), ("limit", "MAX", 3)]
-    assert [move for _, move in renamed(steps, {1: 1, 2: 2, 3: 1})][:2] == [("tick", 1), ("deliver", 1, 1, (RequestVote, 0, 0), False)]
+    steps = [
+        Step(0, ("tick", 3)),
+        Step(1, ("deliver", 3, 1, (RequestVote, 0, 0), False)),
+        Step(2, ("crash", 2, 1)),
+        Step(3, ("limit", "MAX", 3)),
+    ]
+    assert [move for _, move in renamed(steps, {1: 1, 2: None, 3: 2})] == [
+        ("tick", 2),
+        ("deliver", 2, 1, (RequestVote, 0, 0), False),
+        ("limit", "MAX", 3),
+    ]
+    assert [move for _, move in renamed(steps, {1: 1, 2: 2, 3: 1})][:2] == [
+        ("tick", 1),
+        ("deliver", 1, 1, (RequestVote, 0, 0), False),
+    ]
     world = World(down=(2, 3), cut=(1, 2), bad_link=(3, 1), slow_disk=3)
     assert world.renamed({1: 1, 2: None, 3: 2}) == World(down=(2,), bad_link=(2, 1), slow_disk=2)
 

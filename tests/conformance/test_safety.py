@@ -50,7 +50,9 @@ def test_the_monitor_alone_stops_a_users_raft(tmp_path, monkeypatch, capsys):
     assert "Term 1 has two leaders" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize(("first", "is_broken"), [((1, "x"), False), ((1, "y"), True), ((2, "x"), True)])
+@pytest.mark.parametrize(
+    ("first", "is_broken"), [((1, "x"), False), ((1, "y"), True), ((2, "x"), True)]
+)
 def test_committed_entries_are_compared_below_an_equal_last_one(first, is_broken):
     safety = Safety()
     for name, entry in (("n1", (1, "x")), ("n2", first)):
@@ -62,11 +64,19 @@ def test_committed_entries_are_compared_below_an_equal_last_one(first, is_broken
 def test_no_run_is_no_conformance():
     campaign = Campaign(find_implementation("raft"))
     campaign.go([])
-    assert (campaign.verdict, campaign.to_json()["objection"]) == ("inconclusive", "no run was checked")
+    assert (campaign.verdict, campaign.to_json()["objection"]) == (
+        "inconclusive",
+        "no run was checked",
+    )
 
 
-@pytest.mark.parametrize(("is_decided", "status", "said"), [(True, 0, "monitor: all"), (False, 3, "1 run got no verdict")])
-def test_a_run_with_undecided_progress_is_inconclusive(is_decided, status, said, monkeypatch, capsys):
+@pytest.mark.parametrize(
+    ("is_decided", "status", "said"),
+    [(True, 0, "monitor: all"), (False, 3, "1 run got no verdict")],
+)
+def test_a_run_with_undecided_progress_is_inconclusive(
+    is_decided, status, said, monkeypatch, capsys
+):
     monkeypatch.setattr(Runs, "run", lambda runs, seed, nodes: runs.chaos(seed, nodes, 20))
     monkeypatch.setattr(RaftCluster, "_serves", lambda *_: is_decided)
     assert run(["refine", "impl", "raft", "--seeds", "1"]) == status

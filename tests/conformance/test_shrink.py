@@ -23,9 +23,17 @@ def needing(needed):
     return failing
 
 
-@given(st.lists(st.integers(0, 9), max_size=40), st.lists(st.integers(0, 9), min_size=1, max_size=5), st.randoms())
+@given(
+    st.lists(st.integers(0, 9), max_size=40),
+    st.lists(st.integers(0, 9), min_size=1, max_size=5),
+    st.randoms(),
+)
 def test_only_what_is_needed_is_left(noise, needed, random):
-    moves = sorted([(random.random(), m) for m in noise] + [(0.1 + 0.8 * i / len(needed), m) for i, m in enumerate(needed)], key=lambda pair: pair[0])
+    moves = sorted(
+        [(random.random(), m) for m in noise]
+        + [(0.1 + 0.8 * i / len(needed), m) for i, m in enumerate(needed)],
+        key=lambda pair: pair[0],
+    )
     assert shrink([m for _, m in moves], needing(needed)) == needed
 
 

@@ -12,7 +12,10 @@ from conformance.raft.scenarios import RUNS as RAFT
 
 
 @pytest.mark.parametrize("nodes", [2, 3, 5])
-@pytest.mark.parametrize(("make", "situation"), [(runs.cluster, s) for runs in (RAFT, MULTI_PAXOS) for s in runs.situations])
+@pytest.mark.parametrize(
+    ("make", "situation"),
+    [(runs.cluster, s) for runs in (RAFT, MULTI_PAXOS) for s in runs.situations],
+)
 def test_a_correct_cluster_copes(make, situation, nodes):
     c = make(nodes, election_ticks=4)
     settle(c)

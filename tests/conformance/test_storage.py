@@ -151,7 +151,9 @@ def test_each_check_of_faults_can_fail(storage, words):
 
 
 def test_a_journal_without_a_header_opens(tmp_path):
-    (tmp_path / "journal").write_bytes(record("append", Entries(1, [1, 1], [b"a", b"b"])) + record("compact", 1, b"state"))
+    (tmp_path / "journal").write_bytes(
+        record("append", Entries(1, [1, 1], [b"a", b"b"])) + record("compact", 1, b"state")
+    )
     storage = FileStorage(tmp_path)
     assert (storage.snapshot().data, storage.entries(2, 2).commands) == (b"state", [b"b"])
 

@@ -64,7 +64,9 @@ def test_the_state_after_and_the_steps_that_come_nearest(votes_twice):
     found = violation(lambda c: c.elect(1))
     assert found.steps == ["timeout(n=n1)"]
     assert "current_term[n1]: 0 -> 1" in found.changes
-    assert [str(d) for d in found.differences] == ["voted_for[n1]: the spec has n1, the implementation None"]
+    assert [str(d) for d in found.differences] == [
+        "voted_for[n1]: the spec has n1, the implementation None"
+    ]
     assert reason_of(found) == "n1 must not forget that it voted for itself in term 1"
 
 
@@ -84,7 +86,10 @@ def test_an_old_append_entries_must_not_truncate_the_log(monkeypatch):
         c.work(2)
 
     found = violation(happens)
-    assert reason_of(found) == "n2 must not delete entry 3: this AppendEntries does not conflict with it"
+    assert (
+        reason_of(found)
+        == "n2 must not delete entry 3: this AppendEntries does not conflict with it"
+    )
     assert found.reason.rule == ONLY_CONFLICTS_GO
     file, _, line = found.place.partition(":")
     assert (ROOT / file).read_text().splitlines()[int(line) - 1].strip().startswith("def store(")
@@ -100,8 +105,16 @@ def test_an_old_append_entries_must_not_truncate_the_log(monkeypatch):
             r"n\d must delete entry \d: the log conflicts with the AppendEntries from n\d",
             NAMED["truncate on conflict"],
         ),
-        ("a granted vote is not remembered", r"n\d must not forget that it voted for n\d in term 1", NAMED["vote once per term"]),
-        ("AppendReply acknowledges one entry too many", r"n\d's AppendReply has match_index 2; it must have match_index 1", ACKNOWLEDGES_ITS_LOG),
+        (
+            "a granted vote is not remembered",
+            r"n\d must not forget that it voted for n\d in term 1",
+            NAMED["vote once per term"],
+        ),
+        (
+            "AppendReply acknowledges one entry too many",
+            r"n\d's AppendReply has match_index 2; it must have match_index 1",
+            ACKNOWLEDGES_ITS_LOG,
+        ),
     ],
 )
 def test_the_reason_comes_with_the_rule_of_raft(mistake, reason, rule):
@@ -112,21 +125,40 @@ def test_the_reason_comes_with_the_rule_of_raft(mistake, reason, rule):
 
 
 def test_a_hint_that_the_spec_refuses_is_shown_with_the_guard_and_its_values(monkeypatch):
-    monkeypatch.setattr("impl.raft.election.count_vote", lambda node, voter, granted: __import__("impl.raft.election").raft.election.become_leader(node))
-    monkeypatch.setattr("impl.raft.core.election.count_vote", lambda node, voter, granted: __import__("impl.raft.election").raft.election.become_leader(node))
+    monkeypatch.setattr(
+        "impl.raft.election.count_vote",
+        lambda node, voter, granted: __import__("impl.raft.election").raft.election.become_leader(
+            node
+        ),
+    )
+    monkeypatch.setattr(
+        "impl.raft.core.election.count_vote",
+        lambda node, voter, granted: __import__("impl.raft.election").raft.election.become_leader(
+            node
+        ),
+    )
     found = violation(lambda c: c.elect(1))
     (refusal,) = found.refusals
-    assert (refusal.step.action, refusal.conjunct) == ("become_leader", "self.has_quorum(n, self.votes_granted[n])")
+    assert (refusal.step.action, refusal.conjunct) == (
+        "become_leader",
+        "self.has_quorum(n, self.votes_granted[n])",
+    )
     assert refusal.rule == "leader needs a majority of votes"
     assert dict(refusal.values)["self.votes_granted[n]"] == "{n1}"
-    assert reason_of(found) == "n1 became leader with votes from n1 only; the spec requires a majority"
+    assert (
+        reason_of(found) == "n1 became leader with votes from n1 only; the spec requires a majority"
+    )
 
 
 def test_the_full_report_has_python_that_repeats_the_run(told_too_early):
     campaign = Campaign(IMPLEMENTATIONS["raft"], 3)
     campaign.go([0])
     assert campaign.failure is not None
-    code = text(campaign.failure).partition("The run as Python; paste it to step through the implementation:\n")[2].partition("\n\nEvent ")[0]
+    code = (
+        text(campaign.failure)
+        .partition("The run as Python; paste it to step through the implementation:\n")[2]
+        .partition("\n\nEvent ")[0]
+    )
     assert re.search(r"c\.begin\(\d\) +# sends RequestVote to", code)
     with pytest.raises(RefinementViolation):
         exec(code, {})
@@ -137,7 +169,10 @@ def test_a_shrunk_run_needs_each_of_its_events(told_too_early):
     campaign.go([0])
     play = campaign.failure.play
     for left_out in range(len(play.moves)):
-        moves, cluster = play.moves[:left_out] + play.moves[left_out + 1 :], RaftCluster(play.nodes, play.seed, **play.settings)
+        moves, cluster = (
+            play.moves[:left_out] + play.moves[left_out + 1 :],
+            RaftCluster(play.nodes, play.seed, **play.settings),
+        )
         for name, *arguments in moves:
             getattr(cluster, name)(*arguments)
 
@@ -158,7 +193,10 @@ def test_what_the_implementation_raises_is_a_failure_too(monkeypatch):
 
 def test_every_sentence_is_for_a_guard_of_a_spec():
     """Where a rule or a guard changes its name, its sentence is to follow."""
-    source = "".join((ROOT / "spec" / name).read_text() for name in ("raft.py", "deployed_raft.py", "members.py", "paxos.py", "multi_paxos.py"))
+    source = "".join(
+        (ROOT / "spec" / name).read_text()
+        for name in ("raft.py", "deployed_raft.py", "members.py", "paxos.py", "multi_paxos.py")
+    )
     assert [key for key in SENTENCES if key.rpartition(": ")[2] not in source] == []
 
 
@@ -167,22 +205,46 @@ def test_every_sentence_is_for_a_guard_of_a_spec():
 
 @pytest.mark.slow
 def test_an_implementation_that_conforms(capsys, tmp_path):
-    assert run(["refine", "impl", "raft", "--seeds", "1", "--nodes", "3", "--json", str(tmp_path / "r.json")]) == 0
+    assert (
+        run(
+            [
+                "refine",
+                "impl",
+                "raft",
+                "--seeds",
+                "1",
+                "--nodes",
+                "3",
+                "--json",
+                str(tmp_path / "r.json"),
+            ]
+        )
+        == 0
+    )
     lines = capsys.readouterr().out.splitlines()
     assert len(lines) <= 12
     result = json.loads((tmp_path / "r.json").read_text())
     assert lines[0] == f"CONFORMS  {result['runs']} runs match the spec"
-    assert lines[1].startswith(f"covered: impl/raft against spec/deployed_raft.py, {result['events']:,} events, ")
+    assert lines[1].startswith(
+        f"covered: impl/raft against spec/deployed_raft.py, {result['events']:,} events, "
+    )
     assert lines[2] == f"  runs: {result['runs']} with 3 nodes"
     assert lines[3].startswith("  rarest situations: ")
     assert "not covered: 1, 2, 4, 5, 7 nodes; " in "\n".join(lines)
     assert lines[-1] == "next: ionian refine impl raft --nodes 3 --seeds 10"
-    assert (result["verdict"], result["implementation"], result["spec"], result["nodes"]) == ("conforms", "raft", "DeployedRaft", {"3": result["runs"]})
+    assert (result["verdict"], result["implementation"], result["spec"], result["nodes"]) == (
+        "conforms",
+        "raft",
+        "DeployedRaft",
+        {"3": result["runs"]},
+    )
     assert min(result["situations"].values()) > 0
     assert result["events"] > 1_000
 
 
-def test_a_divergence_fits_on_a_small_screen_and_ends_with_its_reason(told_too_early, capsys, tmp_path):
+def test_a_divergence_fits_on_a_small_screen_and_ends_with_its_reason(
+    told_too_early, capsys, tmp_path
+):
     assert run(["refine", "impl", "raft", "--seed", "0", "--json", str(tmp_path / "r.json")]) == 1
     lines = capsys.readouterr().out.splitlines()
     assert len(lines) < 24
@@ -196,7 +258,9 @@ def test_a_divergence_fits_on_a_small_screen_and_ends_with_its_reason(told_too_e
     ]
     result = json.loads((tmp_path / "r.json").read_text())
     assert result["verdict"] == "diverges"
-    assert result["divergence"]["reason"] == "n1 sent RequestVote before its disk write had finished"
+    assert (
+        result["divergence"]["reason"] == "n1 sent RequestVote before its disk write had finished"
+    )
 
 
 @pytest.mark.parametrize(
@@ -205,7 +269,10 @@ def test_a_divergence_fits_on_a_small_screen_and_ends_with_its_reason(told_too_e
         (["zab"], "'zab' is not one of"),
         (["raft", "--nodes", "50"], "raft runs with 1 to 9 nodes"),
         (["raft", "--seeds", "0"], "--seeds"),
-        (["raft", "--seed", "7", "--seeds", "5"], "--seed 7 uses one seed, --seeds 5 uses 5; give only one of them"),
+        (
+            ["raft", "--seed", "7", "--seeds", "5"],
+            "--seed 7 uses one seed, --seeds 5 uses 5; give only one of them",
+        ),
     ],
 )
 def test_what_cannot_be_meant_is_refused(arguments, message, capsys):
@@ -215,9 +282,7 @@ def test_what_cannot_be_meant_is_refused(arguments, message, capsys):
 
 def test_without_impl_the_command_for_the_implementation_is_suggested(capsys):
     assert run(["refine", "raft"]) == 2
-    message = (
-        "missing ABSTRACT, the simpler protocol that raft refines; write `ionian refine raft replicated-log`, or `ionian refine impl raft` to check impl/raft"
-    )
+    message = "missing ABSTRACT, the simpler protocol that raft refines; write `ionian refine raft replicated-log`, or `ionian refine impl raft` to check impl/raft"
     assert message in capsys.readouterr().err
 
 
@@ -226,21 +291,36 @@ def test_a_syntax_error_in_the_implementation_has_its_place_and_no_traceback(tmp
     (tmp_path / "impl" / "raft" / "log.py").write_text("class Log\n")
     environment = os.environ | {"PYTHONPATH": f"{tmp_path}{os.pathsep}{ROOT}"}
     command = [sys.executable, "-m", "ionian", "refine", "impl", "raft"]
-    found = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False, timeout=60)
+    found = subprocess.run(
+        command,
+        cwd=tmp_path,
+        env=environment,
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=60,
+    )
     assert found.returncode == 2
     assert re.fullmatch(r"error: impl/raft/log\.py:\d+: expected ':'\n", found.stderr)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "command", [["refine", "impl", "raft", "--seeds", "1"], ["run", "raft", "--seconds", "1"], ["latency", "--operations", "5", "--crashes", "1"]]
+    "command",
+    [
+        ["refine", "impl", "raft", "--seeds", "1"],
+        ["run", "raft", "--seconds", "1"],
+        ["latency", "--operations", "5", "--crashes", "1"],
+    ],
 )
 def test_the_size_of_a_cluster_may_be_given_in_servers(command, capsys):
     assert run([*command, "--servers", "5"]) == 0
     assert re.search(r"\b5[ -]node", capsys.readouterr().out)
 
 
-def test_a_divergence_can_be_seen_as_a_page(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_divergence_can_be_seen_as_a_page(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     """The steps of the spec up to the divergence, and the reason that the report gives."""
     monkeypatch.setattr(State, "send_after_write", State.send)
     page = tmp_path / "run.html"

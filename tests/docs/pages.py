@@ -24,4 +24,6 @@ def assert_shown(shown, printed):
         return re.sub(r"[\d.]+ s\b", "- s", " ".join(text.split()))
 
     parts = re.split(r"^\.\.\.\n", shown, flags=re.MULTILINE)
-    assert re.fullmatch(".*".join(re.escape(plain(part)) for part in parts), plain(printed)), printed
+    assert re.fullmatch(".*".join(re.escape(plain(part)) for part in parts), plain(printed)), (
+        printed
+    )

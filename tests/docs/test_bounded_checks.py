@@ -13,23 +13,34 @@ from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
 TEXT = section("check.md", "Bounded checks with Z3")
-SHOWN = dict(re.findall(r"^```text\n\$ ionian ([^\n]*)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE))
+SHOWN = dict(
+    re.findall(r"^```text\n\$ ionian ([^\n]*)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE)
+)
 STATUS = {"HOLDS": 0, "VIOLATED": 1, "INCONCLUSIVE": 3}
 
 
 def stable(text: str) -> list[str]:
     """Lines without what the solver happens to choose: the steps of a counterexample, the state of one to induction."""
     chosen = re.sub(r"^(step |   0  a state).*?(?=^\n)", "", text, flags=re.DOTALL | re.MULTILINE)
-    return [line.rstrip() for line in chosen.splitlines() if line.strip() and not line.startswith("  v = ")]
+    return [
+        line.rstrip()
+        for line in chosen.splitlines()
+        if line.strip() and not line.startswith("  v = ")
+    ]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", SHOWN)
-def test_a_command_prints_what_is_shown(command: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_command_prints_what_is_shown(
+    command: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.chdir(ROOT)
     shown = SHOWN[command]
-    assert run(shlex.split(command)) == STATUS[re.findall(r"^[A-Z]+(?=  )", shown, flags=re.MULTILINE)[-1]]
+    assert (
+        run(shlex.split(command))
+        == STATUS[re.findall(r"^[A-Z]+(?=  )", shown, flags=re.MULTILINE)[-1]]
+    )
     printed = stable(capsys.readouterr().out)
     for part in shown.split("...\n"):
         lines = stable(part)

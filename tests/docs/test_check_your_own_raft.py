@@ -22,7 +22,9 @@ def test_the_interface_is_described() -> None:
 
 
 @pytest.mark.slow
-def test_the_example_and_its_mistake(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_example_and_its_mistake(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     monkeypatch.setenv("COLUMNS", "80")
     assert run(["refine", "impl", f"{EXAMPLE}:Node", "--seeds", "3"]) == 0
     capsys.readouterr()
@@ -33,4 +35,6 @@ def test_the_example_and_its_mistake(tmp_path: Path, monkeypatch: pytest.MonkeyP
     found = " ".join(capsys.readouterr().out.split())
     (rule,) = re.findall(r'the rule: "(.*?)"', DOCUMENT, flags=re.DOTALL)
     assert " ".join(rule.split()) in found
-    assert re.search(r"n\d must not vote for n\d: n\d's log \(last term \d+, index \d+\) is behind", found)
+    assert re.search(
+        r"n\d must not vote for n\d: n\d's log \(last term \d+, index \d+\) is behind", found
+    )

@@ -43,7 +43,9 @@ def shown():
             text = page.read_text(encoding="utf-8")
             yield from re.findall(r"`(ionian \w+ [^`\n]+)`", text)
             # In help, a remark follows three spaces.
-            yield from re.findall(r"^ *(?:Example: )?(ionian \w+ .+?)(?:   .*)?$", text, flags=re.MULTILINE)
+            yield from re.findall(
+                r"^ *(?:Example: )?(ionian \w+ .+?)(?:   .*)?$", text, flags=re.MULTILINE
+            )
     yield "ionian prove spec/paxos.py --suggest"  # a tutorial names it in passing
     (others,) = re.findall(r"Try\s+also\s[^.]*", (DOCS / "specs.md").read_text(encoding="utf-8"))
     for rule in re.findall(r"`([a-z-]+)`", others):

@@ -21,7 +21,9 @@ TEXT = section("raft-core.md", "Compile the Raft core")
 
 def test_the_module_says_whether_it_is_compiled() -> None:
     (command,) = re.findall(r'^python -c "(import impl\.raft[^"]*)"$', TEXT, flags=re.MULTILINE)
-    done = subprocess.run([sys.executable, "-c", command], cwd=ROOT, capture_output=True, text=True, check=True)
+    done = subprocess.run(
+        [sys.executable, "-c", command], cwd=ROOT, capture_output=True, text=True, check=True
+    )
     assert done.stdout.strip().endswith(("core.py", ".so"))
 
 
@@ -35,13 +37,22 @@ def test_the_link_leads_to_the_rates() -> None:
 def test_the_wheel_has_the_core_compiled_only_where_it_is_asked_for(tmp_path: Path) -> None:
     (command,) = re.findall(r"`IONIAN_COMPILE=1 (pip wheel [^`]*)`", TEXT)
     for name in ("impl", "spec", "model_check", "proofs"):
-        shutil.copytree(ROOT / name, tmp_path / name, ignore=shutil.ignore_patterns("__pycache__", "*.so"))
+        shutil.copytree(
+            ROOT / name, tmp_path / name, ignore=shutil.ignore_patterns("__pycache__", "*.so")
+        )
     for name in ("pyproject.toml", "setup.py", "README.md", "LICENSE"):
         shutil.copy(ROOT / name, tmp_path)
     for variables, extensions in (({}, False), ({"IONIAN_COMPILE": "1"}, True)):
-        subprocess.run([sys.executable, "-m", *command.split()], cwd=tmp_path, env=os.environ | variables, check=True)
+        subprocess.run(
+            [sys.executable, "-m", *command.split()],
+            cwd=tmp_path,
+            env=os.environ | variables,
+            check=True,
+        )
         (wheel,) = tmp_path.glob("*.whl")
         names = zipfile.ZipFile(wheel).namelist()
-        assert any(n.startswith("impl/raft/core.") and n.endswith(".so") for n in names) is extensions
+        assert (
+            any(n.startswith("impl/raft/core.") and n.endswith(".so") for n in names) is extensions
+        )
         assert {"impl/raft/core.py", "impl/latency/topologies/three-zones.toml"} <= set(names)
         wheel.unlink()

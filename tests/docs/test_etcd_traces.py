@@ -22,9 +22,13 @@ def test_the_commands(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFix
     assert "line 276" in capsys.readouterr().out
 
 
-def test_all_invalid_lines(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_all_invalid_lines(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     monkeypatch.chdir(ROOT)
     monkeypatch.setenv("COLUMNS", "80")
-    ((command, shown),) = re.findall(r"```text\n\$ ionian ([^\n]*)\n(.*?)\.\.\.\n```", DOCUMENT, flags=re.DOTALL)
+    ((command, shown),) = re.findall(
+        r"```text\n\$ ionian ([^\n]*)\n(.*?)\.\.\.\n```", DOCUMENT, flags=re.DOTALL
+    )
     assert run(command.split()) == 1
     assert capsys.readouterr().out.startswith(shown)

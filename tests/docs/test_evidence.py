@@ -15,7 +15,11 @@ from tests.model_check.tlc import entries
 ROOT = Path(__file__).parents[2]
 EVIDENCE = (ROOT / "docs" / "evidence.md").read_text(encoding="utf-8")
 
-CHECKED = dict(re.findall(r"^\| `ionian ((?:check|refine) [^`]*)` \|[^|]*\| ([\d,]+)", EVIDENCE, flags=re.MULTILINE))
+CHECKED = dict(
+    re.findall(
+        r"^\| `ionian ((?:check|refine) [^`]*)` \|[^|]*\| ([\d,]+)", EVIDENCE, flags=re.MULTILINE
+    )
+)
 """The commands of the table of scopes, with their numbers of states."""
 
 
@@ -40,5 +44,9 @@ def test_the_figures_agree_with_those_of_tlc() -> None:
 
 
 def test_planted_mistakes_are_counted() -> None:
-    rows = re.findall(r"^\| .*\.py`", (ROOT / "tests" / "conformance" / "MUTANTS.md").read_text(encoding="utf-8"), flags=re.MULTILINE)
+    rows = re.findall(
+        r"^\| .*\.py`",
+        (ROOT / "tests" / "conformance" / "MUTANTS.md").read_text(encoding="utf-8"),
+        flags=re.MULTILINE,
+    )
     assert f" {len(rows)} planted mistakes are found" in EVIDENCE

@@ -19,12 +19,18 @@ FOLDER = Path(__file__).parents[2] / "examples" / "protocols"
 INDEX = (FOLDER / "README.md").read_text(encoding="utf-8")
 ROWS = re.findall(r"^\| `(\w+\.py)` \| ([\d,]+) \| (.*) \|$", INDEX, flags=re.MULTILINE)
 STATES = {name: int(states.replace(",", "")) for name, states, _ in ROWS}
-REMOVALS = [(name, *removal) for name, _, rules in ROWS for removal in re.findall(r'"(.*?)": `(\w+)`', rules)]
+REMOVALS = [
+    (name, *removal)
+    for name, _, rules in ROWS
+    for removal in re.findall(r'"(.*?)": `(\w+)`', rules)
+]
 SPECS = sorted(set(FOLDER.glob("*.py")) - set(FOLDER.glob("*_proof.py")))
 QUICK = 500
 """Up to so many states, an example belongs to the default tests."""
 
-needs_tlc = pytest.mark.skipif(JAR not in os.environ, reason=f"set {JAR} to the path of tla2tools.jar to run TLC")
+needs_tlc = pytest.mark.skipif(
+    JAR not in os.environ, reason=f"set {JAR} to the path of tla2tools.jar to run TLC"
+)
 
 
 def example(name: str) -> type[Protocol]:
@@ -47,7 +53,11 @@ def test_each_is_short_and_complete(path):
     assert f"[{path.name}]({path.name})" in INDEX
     assert found.of_kind("invariant")
     assert any(map(found.of_kind, ir.TEMPORAL))
-    assert {rule for name, rule, _ in REMOVALS if name == path.name} == {rule for _, rule in found.rules} != set()
+    assert (
+        {rule for name, rule, _ in REMOVALS if name == path.name}
+        == {rule for _, rule in found.rules}
+        != set()
+    )
 
 
 @pytest.mark.slow
@@ -63,15 +73,33 @@ def test_it_holds_and_needs_its_fairness(name):
 
 @pytest.mark.parametrize(("name", "rule", "violated"), [case(*removal) for removal in REMOVALS])
 def test_each_rule_is_necessary(name, rule, violated):
-    assert run_experiment(example(name), Experiment(rule, example(name).default_scope), engine=engine(name)).result.property == violated
+    assert (
+        run_experiment(
+            example(name), Experiment(rule, example(name).default_scope), engine=engine(name)
+        ).result.property
+        == violated
+    )
 
 
 @pytest.mark.parametrize(
-    ("fault", "violated"), [("Reordering", "once_and_in_order"), pytest.param("Duplicating", "every_value_arrives", marks=pytest.mark.long)]
+    ("fault", "violated"),
+    [
+        ("Reordering", "once_and_in_order"),
+        pytest.param("Duplicating", "every_value_arrives", marks=pytest.mark.long),
+    ],
 )
 def test_the_alternating_bit_fails_with_other_faults(load_spec, fault, violated):
-    text = re.sub(r"net: (.*)", rf"net: {fault}[\1]", (FOLDER / "alternating_bit.py").read_text(encoding="utf-8"))
-    assert check(load_spec(f"from ionian import {fault}\n{text}").AlternatingBit(), engine="interpreter").property == violated
+    text = re.sub(
+        r"net: (.*)",
+        rf"net: {fault}[\1]",
+        (FOLDER / "alternating_bit.py").read_text(encoding="utf-8"),
+    )
+    assert (
+        check(
+            load_spec(f"from ionian import {fault}\n{text}").AlternatingBit(), engine="interpreter"
+        ).property
+        == violated
+    )
 
 
 @pytest.mark.slow

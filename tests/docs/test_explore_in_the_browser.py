@@ -15,11 +15,18 @@ from ionian.explorer.levels import LEVELS
 
 ROOT = Path(__file__).parents[2]
 DOCUMENT = (ROOT / "docs" / "explore-in-the-browser.md").read_text(encoding="utf-8")
-PAGES = "".join(page.read_text(encoding="utf-8") for page in (ROOT / "ionian" / "explorer" / "pages").glob("*.html"))
+PAGES = "".join(
+    page.read_text(encoding="utf-8")
+    for page in (ROOT / "ionian" / "explorer" / "pages").glob("*.html")
+)
 
 
 def test_the_pages_have_the_buttons_that_it_names() -> None:
-    named = [text for text in re.findall(r"`([^`\n]+)`", DOCUMENT) if re.fullmatch(r"[←A-Zn][\w ?:←→]*", text)]
+    named = [
+        text
+        for text in re.findall(r"`([^`\n]+)`", DOCUMENT)
+        if re.fullmatch(r"[←A-Zn][\w ?:←→]*", text)
+    ]
     assert len(named) >= 5
     assert [text for text in named if text not in PAGES] == []
 
@@ -35,4 +42,7 @@ def test_a_port_that_is_taken_is_an_error_with_the_fix(capsys: pytest.CaptureFix
     with listen("127.0.0.1", (0,)) as taken:
         port = taken.getsockname()[1]
         assert run(["explore", "consensus", "--port", str(port)]) == 2
-    assert capsys.readouterr().err == f"error: cannot listen at 127.0.0.1, port {port}: Address already in use; choose others with --host and --port\n"
+    assert (
+        capsys.readouterr().err
+        == f"error: cannot listen at 127.0.0.1, port {port}: Address already in use; choose others with --host and --port\n"
+    )

@@ -20,9 +20,19 @@ HISTORIES = re.findall(r"```json\n(.*?)```", DOCUMENT, flags=re.DOTALL)
 COMMANDS = re.findall(r"```text\n\$ ionian ([^\n]*)\n(.*?)```", DOCUMENT, flags=re.DOTALL)
 
 
-@pytest.mark.parametrize(("history", "command", "shown", "status"), [(h, *c, s) for h, c, s in zip(HISTORIES, COMMANDS, (1, 0), strict=True)], ids=[1, 2])
+@pytest.mark.parametrize(
+    ("history", "command", "shown", "status"),
+    [(h, *c, s) for h, c, s in zip(HISTORIES, COMMANDS, (1, 0), strict=True)],
+    ids=[1, 2],
+)
 def test_an_example(
-    history: str, command: str, shown: str, status: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    history: str,
+    command: str,
+    shown: str,
+    status: int,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
 ) -> None:
     (tmp_path / command.split()[1]).write_text(history, encoding="utf-8")
     monkeypatch.chdir(tmp_path)

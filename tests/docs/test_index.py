@@ -8,15 +8,33 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-FOLDERS = ("benchmarks", "conformance", "docs", "examples", "impl", "ionian", "model_check", "proofs", "spec", "tests")
-PAGES = sorted([*ROOT.glob("*.md"), *(page for folder in FOLDERS for page in (ROOT / folder).rglob("*.md"))])
+FOLDERS = (
+    "benchmarks",
+    "conformance",
+    "docs",
+    "examples",
+    "impl",
+    "ionian",
+    "model_check",
+    "proofs",
+    "spec",
+    "tests",
+)
+PAGES = sorted(
+    [*ROOT.glob("*.md"), *(page for folder in FOLDERS for page in (ROOT / folder).rglob("*.md"))]
+)
 LINK = re.compile(r"\]\(([^)#\s]*)(?:#([^)\s]*))?\)")
 
 
 def headings(page: Path) -> set[str]:
     """The anchors of a page's headings, as GitHub makes them."""
-    text = re.sub(r"^```.*?^```", "", page.read_text(encoding="utf-8"), flags=re.DOTALL | re.MULTILINE)
-    return {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in re.findall(r"^#+ (.+)$", text, flags=re.MULTILINE)}
+    text = re.sub(
+        r"^```.*?^```", "", page.read_text(encoding="utf-8"), flags=re.DOTALL | re.MULTILINE
+    )
+    return {
+        re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-")
+        for title in re.findall(r"^#+ (.+)$", text, flags=re.MULTILINE)
+    }
 
 
 def test_the_index_names_every_page_once() -> None:
@@ -28,7 +46,9 @@ def test_the_index_names_every_page_once() -> None:
 def test_messages_and_comments_name_pages_that_exist() -> None:
     sources = [file for folder in FOLDERS for file in (ROOT / folder).rglob("*.py")]
     for file in (*sources, *PAGES):
-        for page in re.findall(r"\b(?:docs|benchmarks)/[\w-]+\.md\b", file.read_text(encoding="utf-8")):
+        for page in re.findall(
+            r"\b(?:docs|benchmarks)/[\w-]+\.md\b", file.read_text(encoding="utf-8")
+        ):
             assert (ROOT / page).exists(), f"{file} names {page}"
 
 
@@ -38,4 +58,6 @@ def test_links_lead_somewhere(page: Path) -> None:
         if not target.startswith(("http://", "https://")):
             file = (page.parent / target).resolve() if target else page
             assert file.exists(), target
-            assert not anchor or file.suffix != ".md" or anchor in headings(file), f"{target}#{anchor}"
+            assert not anchor or file.suffix != ".md" or anchor in headings(file), (
+                f"{target}#{anchor}"
+            )

@@ -29,10 +29,15 @@ def test_the_page_begins_with_the_plain_command_and_names_every_topology() -> No
     assert list(SHOWN) == ["latency"]
     for name in shipped():
         assert f"`{name}`" in TEXT
-        assert run(["latency", "--topology", name, "--operations", "2", "--crashes", "1", "--stats"]) == 0
+        assert (
+            run(["latency", "--topology", name, "--operations", "2", "--crashes", "1", "--stats"])
+            == 0
+        )
 
 
-def test_the_command_for_json_and_a_picture_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_command_for_json_and_a_picture_runs(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     pytest.importorskip("matplotlib", reason="needs pip install -e '.[graph]'")
     (block,) = re.findall(r"```sh\n(.*?)```", TEXT, flags=re.DOTALL)
     (own,) = re.findall(r"```toml\n(.*?)```", TEXT, flags=re.DOTALL)

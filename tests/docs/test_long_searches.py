@@ -13,7 +13,9 @@ PAGE = section("check.md", "Save a search, and go on later")
 
 
 @pytest.mark.slow
-def test_the_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_commands(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "80")
     command, shown = f"\n{PAGE}".split("\n\n    ")[1:3]
@@ -23,6 +25,8 @@ def test_the_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: p
     verdict, next_step = shown.splitlines()[0], shown.partition("\nnext:")[2]
     assert f"\n{verdict}\nestimate: " in printed, "its figures depend on the machine"
     assert printed.endswith(f"\nnext:{next_step}\n")
-    going_on = shown.partition("next: ionian ")[2].replace("\\\n", "").replace("--max-time 1", "").split()
+    going_on = (
+        shown.partition("next: ionian ")[2].replace("\\\n", "").replace("--max-time 1", "").split()
+    )
     assert run(going_on) == 0
     assert "8,220,065 states, up to 32 steps" in capsys.readouterr().out

@@ -72,10 +72,14 @@ def test_a_program_works(program, checkout):
         pytest.skip(NO_TLC)
     command = [sys.executable, *shlex.split(SMALLER.get(program, program))]
     settings = os.environ | {"PYTHONPATH": str(checkout)}
-    done = subprocess.run(command, cwd=checkout, env=settings, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        command, cwd=checkout, env=settings, capture_output=True, text=True, check=False
+    )
     assert done.returncode == 0, done.stdout + done.stderr
     results = "benchmarks/mutation/results.json"
-    assert (checkout / results).read_text() == (ROOT / results).read_text(), "a small run loses nothing"
+    assert (checkout / results).read_text() == (ROOT / results).read_text(), (
+        "a small run loses nothing"
+    )
 
 
 @pytest.mark.long
@@ -98,8 +102,12 @@ def test_the_hook_refuses_a_commit_that_ruff_refuses(tmp_path):
         "SKIP": "mypy,imports",
     }
     commit = "git -c user.name=test -c user.email=test@localhost commit -m test"
-    script = f"git init -q && pre-commit install && git add wrong.py .pre-commit-config.yaml && {commit}"
-    done = subprocess.run(script, shell=True, cwd=tmp_path, env=settings, capture_output=True, text=True, check=False)
+    script = (
+        f"git init -q && pre-commit install && git add wrong.py .pre-commit-config.yaml && {commit}"
+    )
+    done = subprocess.run(
+        script, shell=True, cwd=tmp_path, env=settings, capture_output=True, text=True, check=False
+    )
     assert done.returncode == 1
     assert "Undefined name `nothing`" in done.stderr
 
@@ -108,7 +116,9 @@ def test_the_hook_refuses_a_commit_that_ruff_refuses(tmp_path):
 @pytest.mark.skipif(JAR not in os.environ, reason=NO_TLC)
 def test_tlc_checks_an_export_as_the_page_says(tmp_path, monkeypatch):
     page = (DOCS / "for-tla-users.md").read_text(encoding="utf-8")
-    export, cd, java = map(str.split, re.findall(r"^    ((?:ionian|cd|java) .*)", page, re.MULTILINE))
+    export, cd, java = map(
+        str.split, re.findall(r"^    ((?:ionian|cd|java) .*)", page, re.MULTILINE)
+    )
     monkeypatch.chdir(tmp_path)
     assert run(export[1:]) == 0
     command = [os.environ[JAR] if word.endswith(".jar") else word for word in java]

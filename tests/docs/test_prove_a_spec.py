@@ -29,7 +29,9 @@ Load = Callable[[str], ModuleType]
 
 def proof(load_spec: Load, *blocks: str) -> type[Protocol]:
     """The reader's class, with the blocks written so far."""
-    text = "\n".join(blocks).replace("from two_phase_commit import", f"from {load_spec(SPEC).__name__} import")
+    text = "\n".join(blocks).replace(
+        "from two_phase_commit import", f"from {load_spec(SPEC).__name__} import"
+    )
     found: type[Protocol] = load_spec(text).TwoPhaseCommitProof
     return found
 
@@ -38,11 +40,21 @@ def obligations(protocol: type[Protocol], without: str = "") -> tuple[int, list[
     """How many there are, and the open ones as the document writes them."""
     prover = Prover(protocol, frozenset({without} - {""}), Limits())
     found = [prover.discharge(o) for o in obligations_of(protocol)]
-    return len(found), [f"open: {d.obligation.action} does not preserve {d.obligation.lemma}" for d in found if d.result != "unsat"]
+    return len(found), [
+        f"open: {d.obligation.action} does not preserve {d.obligation.lemma}"
+        for d in found
+        if d.result != "unsat"
+    ]
 
 
-@pytest.mark.parametrize(("blocks", "shown"), [((BEGIN,), NONE), ((BEGIN, DECISION), SOME), ((BEGIN, DECISION, VOTES), ALL)], ids=["none", "some", "all"])
-def test_the_obligations_shown_are_open_and_no_others(load_spec: Load, blocks: tuple[str, ...], shown: str) -> None:
+@pytest.mark.parametrize(
+    ("blocks", "shown"),
+    [((BEGIN,), NONE), ((BEGIN, DECISION), SOME), ((BEGIN, DECISION, VOTES), ALL)],
+    ids=["none", "some", "all"],
+)
+def test_the_obligations_shown_are_open_and_no_others(
+    load_spec: Load, blocks: tuple[str, ...], shown: str
+) -> None:
     count, still_open = obligations(proof(load_spec, *blocks))
     assert re.findall(r"^open: .*$", shown, flags=re.MULTILINE) == still_open
     assert f"{count - len(still_open)} of {count} obligations proved by z3 " in shown
@@ -54,8 +66,18 @@ def stable(text: str) -> str:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("blocks", "shown", "status"), [((BEGIN,), NONE, 3), ((BEGIN, DECISION, VOTES), ALL, 0)], ids=["none", "all"])
-def test_the_reports_are_printed_as_shown(load_spec: Load, blocks: tuple[str, ...], shown: str, status: int, capsys: pytest.CaptureFixture[str]) -> None:
+@pytest.mark.parametrize(
+    ("blocks", "shown", "status"),
+    [((BEGIN,), NONE, 3), ((BEGIN, DECISION, VOTES), ALL, 0)],
+    ids=["none", "all"],
+)
+def test_the_reports_are_printed_as_shown(
+    load_spec: Load,
+    blocks: tuple[str, ...],
+    shown: str,
+    status: int,
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     file = inspect.getfile(proof(load_spec, *blocks))
     assert run(["prove", f"{file}:TwoPhaseCommitProof", "--jobs", "1"]) == status
     assert stable(shown[shown.index(" obligations proved") :]) in stable(capsys.readouterr().out)
@@ -81,15 +103,23 @@ def test_without_a_rule_the_command_prints_what_is_shown(load_spec: Load, exampl
 
 
 def test_each_lemma_is_needed(load_spec: Load) -> None:
-    methods = [m for block in (DECISION, VOTES) for m in re.findall(r"    @lemma.*?(?=\n    @lemma|\Z)", block, flags=re.DOTALL)]
+    methods = [
+        m
+        for block in (DECISION, VOTES)
+        for m in re.findall(r"    @lemma.*?(?=\n    @lemma|\Z)", block, flags=re.DOTALL)
+    ]
     assert len(methods) == 4
     for left_out in methods:
-        _, still_open = obligations(proof(load_spec, BEGIN, *(m for m in methods if m is not left_out)))
+        _, still_open = obligations(
+            proof(load_spec, BEGIN, *(m for m in methods if m is not left_out))
+        )
         assert still_open, left_out
 
 
 def test_the_lemmas_hold_where_the_explorer_looks(load_spec: Load) -> None:
-    assert check(proof(load_spec, BEGIN, DECISION, VOTES)(), engine="interpreter").verdict == "holds"
+    assert (
+        check(proof(load_spec, BEGIN, DECISION, VOTES)(), engine="interpreter").verdict == "holds"
+    )
 
 
 @pytest.mark.slow
@@ -120,8 +150,23 @@ def test_an_open_proof_names_the_command_that_completes_it(capsys, monkeypatch) 
 @pytest.mark.slow
 def test_the_command_writes_the_graph(load_spec: Load, tmp_path: Path) -> None:
     file = inspect.getfile(proof(load_spec, BEGIN, DECISION, VOTES))
-    assert run(["prove", f"{file}:TwoPhaseCommitProof", "--jobs", "1", "--graph", str(tmp_path / "g.svg")]) == 0
-    assert re.search(r"Uses [^<]*\bcommits_follow_the_decision\b.*>consistency</text>", (tmp_path / "g.svg").read_text()), "in the tooltip of its box"
+    assert (
+        run(
+            [
+                "prove",
+                f"{file}:TwoPhaseCommitProof",
+                "--jobs",
+                "1",
+                "--graph",
+                str(tmp_path / "g.svg"),
+            ]
+        )
+        == 0
+    )
+    assert re.search(
+        r"Uses [^<]*\bcommits_follow_the_decision\b.*>consistency</text>",
+        (tmp_path / "g.svg").read_text(),
+    ), "in the tooltip of its box"
 
 
 def test_candidates_without_suggest_are_refused(capsys: pytest.CaptureFixture[str]) -> None:

@@ -55,9 +55,15 @@ class Command:
 # The README's commands, and the main ones of the pages that it leads to.
 COMMANDS = {
     "ionian check elections": Command(),
-    "ionian break raft": Command(long=True, quick=" --rule leader-needs-a-majority-of-votes", distinct="VIOLATED  election_safety after 4 steps"),
+    "ionian break raft": Command(
+        long=True,
+        quick=" --rule leader-needs-a-majority-of-votes",
+        distinct="VIOLATED  election_safety after 4 steps",
+    ),
     'ionian break raft --rule "vote once per term"': Command(),
-    "ionian check raft": Command(long=True, quick=" --nodes 2 --terms 1 --index 1", distinct="HOLDS  "),
+    "ionian check raft": Command(
+        long=True, quick=" --nodes 2 --terms 1 --index 1", distinct="HOLDS  "
+    ),
     "ionian prove raft": Command(long=True),
     'ionian prove raft --why "vote once per term"': Command(),
     "ionian prove deployed-raft": Command(long=True),
@@ -65,7 +71,9 @@ COMMANDS = {
     "ionian prove impl raft": Command(long=True),
     "ionian prove impl paxos": Command(long=True),
     "ionian prove multi-paxos": Command(long=True),
-    "ionian refine impl raft": Command(long=True, quick=" --seeds 2", distinct="covered: impl/raft against spec/deployed_raft.py, "),
+    "ionian refine impl raft": Command(
+        long=True, quick=" --seeds 2", distinct="covered: impl/raft against spec/deployed_raft.py, "
+    ),
 }
 
 
@@ -76,11 +84,22 @@ def ionian(tmp_path: Path):
         (tmp_path / package).symlink_to(ROOT / package)
 
     def run(command: str) -> tuple[int, str]:
-        environment = {**os.environ, "PYTHONPATH": str(tmp_path), "IONIAN_CACHE_DIR": str(cache_root()), "COLUMNS": "80"}
+        environment = {
+            **os.environ,
+            "PYTHONPATH": str(tmp_path),
+            "IONIAN_CACHE_DIR": str(cache_root()),
+            "COLUMNS": "80",
+        }
         program = [sys.executable, "-m", "ionian", *shlex.split(command)[1:]]
-        done = subprocess.run(program, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            program, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
+        )
         # On a slow machine a run says every 30 seconds how far it is.
-        assert [line for line in done.stderr.splitlines() if not re.search(r"( so far| done|/s|busiest action \w+| of disk| in all, .*)$", line)] == []
+        assert [
+            line
+            for line in done.stderr.splitlines()
+            if not re.search(r"( so far| done|/s|busiest action \w+| of disk| in all, .*)$", line)
+        ] == []
         return done.returncode, done.stdout
 
     return run
@@ -119,7 +138,9 @@ def test_the_quick_start_is_two_lines_and_the_job_reads_them() -> None:
     assert (language, text.splitlines()) == ("sh", QUICK_START)
     script = (ROOT / ".ci" / "run").read_text(encoding="utf-8")
     (program,) = re.findall(r"awk '([^']+)' \"\$root/README.md\"", script)
-    read = subprocess.run(["awk", program, str(ROOT / "README.md")], capture_output=True, text=True, check=True)
+    read = subprocess.run(
+        ["awk", program, str(ROOT / "README.md")], capture_output=True, text=True, check=True
+    )
     assert read.stdout.splitlines() == QUICK_START
 
 
@@ -131,12 +152,17 @@ def test_the_other_ways_to_install_are_tried_by_the_job() -> None:
 
 
 def test_every_command_is_run() -> None:
-    needs_a_repository = {"ionian refine impl raft --against HEAD"}  # test_check_a_refactor.py runs it
+    needs_a_repository = {
+        "ionian refine impl raft --against HEAD"
+    }  # test_check_a_refactor.py runs it
     assert set(SHOWN) <= set(COMMANDS) | needs_a_repository
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", [pytest.param(c, marks=pytest.mark.long if how.long else ()) for c, how in COMMANDS.items()])
+@pytest.mark.parametrize(
+    "command",
+    [pytest.param(c, marks=pytest.mark.long if how.long else ()) for c, how in COMMANDS.items()],
+)
 def test_a_command_prints_what_is_shown(ionian, command: str) -> None:
     status, printed = ionian(command)
     assert status == COMMANDS[command].status
@@ -168,5 +194,9 @@ def test_a_headline_figure_is_the_measured_one(in_readme: str, measured: str) ->
 
 def test_links_lead_somewhere() -> None:
     for document in (ROOT / "README.md", ROOT / "ARCHITECTURE.md", ROOT / "CONTRIBUTING.md"):
-        for target in re.findall(r"\]\(([^)#]+)(?:#[^)]*)?\)", document.read_text(encoding="utf-8")):
-            assert target.startswith("https://") or (ROOT / target).exists(), f"{document.name}: {target}"
+        for target in re.findall(
+            r"\]\(([^)#]+)(?:#[^)]*)?\)", document.read_text(encoding="utf-8")
+        ):
+            assert target.startswith("https://") or (ROOT / target).exists(), (
+                f"{document.name}: {target}"
+            )

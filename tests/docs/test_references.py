@@ -60,7 +60,9 @@ def test_the_arguments_and_the_result_of_check():
     described = {name for names, _ in table(API, "argument of `check`") for name in names}
     assert described == set(inspect.signature(ionian.check).parameters) - {"protocol", "search"}
     result = ionian.check(Consensus(), engine="interpreter")
-    assert {name for names, _ in table(API, "field of `Result`") for name in names} <= set(dir(result))
+    assert {name for names, _ in table(API, "field of `Result`") for name in names} <= set(
+        dir(result)
+    )
 
 
 def test_the_other_names_can_be_imported():

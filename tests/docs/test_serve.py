@@ -19,14 +19,22 @@ FIRST_STEPS, REAL_MEMBER = re.findall(r"```sh\n(.*?)```", PAGE, flags=re.DOTALL)
 
 
 @needs_etcd
-@pytest.mark.skipif(not shutil.which("curl"), reason="curl is missing; on Debian: apt-get install curl")
+@pytest.mark.skipif(
+    not shutil.which("curl"), reason="curl is missing; on Debian: apt-get install curl"
+)
 @pytest.mark.slow
 def test_the_first_steps(tmp_path):
     with Cluster(IONIAN, tmp_path, 1) as cluster:
         (node,) = cluster.nodes
         script = FIRST_STEPS.replace("127.0.0.1:2381", node.http)
-        settings = environment() | {"ETCDCTL_ENDPOINTS": node.client, "ETCDCTL_DIAL_TIMEOUT": "60s", "ETCDCTL_COMMAND_TIMEOUT": "60s"}
-        token, done, found = subprocess.check_output(["sh", "-ec", script], env=settings, text=True, timeout=PATIENCE).splitlines()
+        settings = environment() | {
+            "ETCDCTL_ENDPOINTS": node.client,
+            "ETCDCTL_DIAL_TIMEOUT": "60s",
+            "ETCDCTL_COMMAND_TIMEOUT": "60s",
+        }
+        token, done, found = subprocess.check_output(
+            ["sh", "-ec", script], env=settings, text=True, timeout=PATIENCE
+        ).splitlines()
     assert (token, done) == ("2", "OK")
     assert json.loads(found)["kvs"][0]["value"] == "Ymx1ZQ=="
 
@@ -35,7 +43,12 @@ def test_the_flags_of_a_real_member_are_accepted(tmp_path, monkeypatch):
     """The member does not start here: its hosts do not exist. tests/ionian/serve/test_start.py starts one with TLS."""
     authority = trustme.CA()
     issued = authority.issue_cert("a.example")
-    files = {"a.pem": issued.cert_chain_pems[0], "a.key": issued.private_key_pem, "clients.pem": authority.cert_pem, "peers.pem": authority.cert_pem}
+    files = {
+        "a.pem": issued.cert_chain_pems[0],
+        "a.key": issued.private_key_pem,
+        "clients.pem": authority.cert_pem,
+        "peers.pem": authority.cert_pem,
+    }
     for name, content in files.items():
         content.write_to_path(tmp_path / name)
     started = []

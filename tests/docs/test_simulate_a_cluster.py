@@ -20,10 +20,14 @@ def _without_seconds(text: str) -> str:
 
 
 @pytest.mark.slow
-def test_the_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_commands(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "120")
-    commands = re.findall(r"^\$ ionian ([^\n]*)\n((?:(?!\$|```).*\n)*)", DOCUMENT, flags=re.MULTILINE)
+    commands = re.findall(
+        r"^\$ ionian ([^\n]*)\n((?:(?!\$|```).*\n)*)", DOCUMENT, flags=re.MULTILINE
+    )
     assert len(commands) == 3
     for command, shown in commands:
         assert run(command.split()) == 0
@@ -41,7 +45,11 @@ def test_the_example() -> None:
 
 
 def test_the_tables_name_what_there_is() -> None:
-    kinds = {name for name, value in vars(faults).items() if isinstance(value, type) and issubclass(value, faults.Fault)}
+    kinds = {
+        name
+        for name, value in vars(faults).items()
+        if isinstance(value, type) and issubclass(value, faults.Fault)
+    }
     (row,) = re.findall(r"^\| faults \|.*$", DOCUMENT, flags=re.MULTILINE)
     assert set(re.findall(r"`([A-Z]\w+)`", row)) == kinds - {"Fault", "LastingFault"}
     (row,) = re.findall(r"^\| `Workload` \|.*$", DOCUMENT, flags=re.MULTILINE)

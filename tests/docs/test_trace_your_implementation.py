@@ -22,7 +22,9 @@ from tests.docs.pages import assert_shown, outside
 ROOT = Path(__file__).parents[2]
 DOCUMENT = outside("traces.md", "Traces of etcd/raft")
 TOY = (ROOT / "examples" / "tracers" / "python" / "toy_raft.py").read_text(encoding="utf-8")
-GOOD, BAD = re.findall(r"^\$ ionian trace validate toy.ndjson\n(.*?)```", DOCUMENT, flags=re.DOTALL | re.MULTILINE)
+GOOD, BAD = re.findall(
+    r"^\$ ionian trace validate toy.ndjson\n(.*?)```", DOCUMENT, flags=re.DOTALL | re.MULTILINE
+)
 
 
 def _without_times(text: str) -> str:
@@ -39,27 +41,46 @@ def test_the_trace_shown_is_valid(tmp_path: Path) -> None:
     (lines,) = re.findall(r"```json\n(.*?)```", DOCUMENT, flags=re.DOTALL)
     path = tmp_path / "shown.ndjson"
     path.write_text(lines)
-    assert (check_trace(path).verdict, check_trace(path).events) == ("valid", len(lines.splitlines()) - 1)
+    assert (check_trace(path).verdict, check_trace(path).events) == (
+        "valid",
+        len(lines.splitlines()) - 1,
+    )
 
 
-def test_the_example_and_what_becomes_of_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_example_and_what_becomes_of_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     monkeypatch.chdir(tmp_path)
     _run_toy(TOY, tmp_path)
     assert run(["trace", "validate", "toy.ndjson"]) == 0
     assert _without_times(capsys.readouterr().out) == _without_times(GOOD)
-    assert max(json.loads(line).get("commit_index", 0) for line in Path("toy.ndjson").read_text().splitlines()) > 50
+    assert (
+        max(
+            json.loads(line).get("commit_index", 0)
+            for line in Path("toy.ndjson").read_text().splitlines()
+        )
+        > 50
+    )
     _run_toy(TOY.replace(" and complete\n", "\n"), tmp_path)
     assert run(["trace", "validate", "toy.ndjson"]) == 1
     assert_shown(BAD, capsys.readouterr().out)
 
 
-def test_one_file_for_each_node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]) -> None:
+def test_one_file_for_each_node(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
     monkeypatch.chdir(tmp_path)
     _run_toy(TOY, tmp_path)
     header, *lines = Path("toy.ndjson").read_text().splitlines(keepends=True)
     for node in "abc":
-        Path(f"{node}.ndjson").write_text("".join([header, *(line for line in lines if json.loads(line)["node"] == node)]))
-    ((merge, validate, shown),) = re.findall(r"^\$ ionian (trace merge [^|\n]*) \| ionian ([^\n]*)\n(.*?)```", DOCUMENT, flags=re.DOTALL | re.MULTILINE)
+        Path(f"{node}.ndjson").write_text(
+            "".join([header, *(line for line in lines if json.loads(line)["node"] == node)])
+        )
+    ((merge, validate, shown),) = re.findall(
+        r"^\$ ionian (trace merge [^|\n]*) \| ionian ([^\n]*)\n(.*?)```",
+        DOCUMENT,
+        flags=re.DOTALL | re.MULTILINE,
+    )
     assert run(merge.split()) == 0
     monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(capfd.readouterr().out.encode())))
     assert run(validate.split()) == 0
@@ -69,18 +90,35 @@ def test_one_file_for_each_node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch,
 @pytest.mark.parametrize(
     ("text", "instead", "action"),
     [
-        ("    def start(self):\n", "    def start(self):\n        self.voted_for = None\n", "restart"),
+        (
+            "    def start(self):\n",
+            "    def start(self):\n        self.voted_for = None\n",
+            "restart",
+        ),
         (" and self.term_at(agreed) == self.term", "", "advance_commit"),
-        ('"match_index": prev + len(entries)}', '"match_index": len(self.log)}', "handle_append_entries"),
+        (
+            '"match_index": prev + len(entries)}',
+            '"match_index": len(self.log)}',
+            "handle_append_entries",
+        ),
         (" and self.voted_for in (None, m['from'])".replace("'", '"'), "", "handle_request_vote"),
     ],
-    ids=["a forgotten vote", "an earlier term's entry committed", "too much acknowledged", "two votes in a term"],
+    ids=[
+        "a forgotten vote",
+        "an earlier term's entry committed",
+        "too much acknowledged",
+        "two votes in a term",
+    ],
 )
-def test_other_ways_to_break_it_are_found_too(text: str, instead: str, action: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_other_ways_to_break_it_are_found_too(
+    text: str, instead: str, action: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.chdir(tmp_path)
     assert text in TOY
     for seed in range(1, 6):
-        with contextlib.suppress(IndexError):  # a leader that believes what is not so may fall over it
+        with contextlib.suppress(
+            IndexError
+        ):  # a leader that believes what is not so may fall over it
             _run_toy(TOY.replace(text, instead).replace("seed=1", f"seed={seed}"), tmp_path)
         invalid_line = check_trace(Path("toy.ndjson")).invalid_line
         if invalid_line is not None:
@@ -94,7 +132,9 @@ class Crash(Exception):
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_crashes_between_the_write_and_the_line_are_valid(seed: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_crashes_between_the_write_and_the_line_are_valid(
+    seed: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """The toy's nodes crash after a handler has written its state and before it logs a line, except when a leader appends entries."""
     monkeypatch.chdir(tmp_path)
     names: dict[str, Any] = {"__name__": "toy"}
@@ -117,7 +157,11 @@ def test_crashes_between_the_write_and_the_line_are_valid(seed: int, tmp_path: P
 
         return call
 
-    node.trace, node.receive, node.timeout = trace, restarting(node.receive), restarting(node.timeout)
+    node.trace, node.receive, node.timeout = (
+        trace,
+        restarting(node.receive),
+        restarting(node.timeout),
+    )
     names["main"](seed)
     assert check_trace(Path("toy.ndjson")).invalid_line is None
     assert len(crashed) > 3
@@ -131,7 +175,10 @@ def test_the_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_the_tables_name_what_there_is() -> None:
     tables = re.findall(r"((?:^\|.*\n)+)", DOCUMENT, flags=re.MULTILINE)
-    events, state, messages = ([re.findall(r"`(\w+)`", row.split("|")[1]) for row in table.splitlines()[2:]] for table in tables[:3])
+    events, state, messages = (
+        [re.findall(r"`(\w+)`", row.split("|")[1]) for row in table.splitlines()[2:]]
+        for table in tables[:3]
+    )
     assert {name for row in events for name in row} == set(EVENTS)
     assert {name for row in state for name in row} == {*STATE_FIELDS, "entries"}
     assert [name for row in messages for name in row] == list(MESSAGES)

@@ -45,7 +45,9 @@ def follow_the_terminals(python, folder, environment):
     for name in ("spec/__init__", "z3", "llvmlite", "numpy"):
         (folder / f"{name}.py").write_text("raise SystemExit(f'{__name__} was imported')")
     program = folder / "counter.py"
-    program.write_text(program.read_text().replace("folder=folder", "folder=folder, timeout=120"))  # for busy machines
+    program.write_text(
+        program.read_text().replace("folder=folder", "folder=folder, timeout=120")
+    )  # for busy machines
     terminals = {}
     with ExitStack() as stack:
         ports = [reserve_address(stack).split(":")[1] for _ in range(4)]
@@ -54,7 +56,9 @@ def follow_the_terminals(python, folder, environment):
             terminal, words = line[0], line[3:].split()
             if words[0] == "python":
                 pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
-                process = subprocess.Popen([python, *words[1:], "--ports", *ports], cwd=folder, env=environment, **pipes)
+                process = subprocess.Popen(
+                    [python, *words[1:], "--ports", *ports], cwd=folder, env=environment, **pipes
+                )
                 terminals[terminal] = stack.enter_context(process)
                 stack.callback(process.kill)
                 assert "runs" in process.stdout.readline()
@@ -77,8 +81,12 @@ def test_the_counter(tmp_path):
 @pytest.mark.long
 @pytest.mark.parametrize("is_small", [False, True], ids=["whole", "with msgspec alone"])
 def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path, is_small):
-    environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"} | {"PIP_NO_COMPILE": "0"}
-    checkout = shutil.copytree(ROOT, tmp_path / "checkout", ignore=shutil.ignore_patterns(".*", "tests", "build"))
+    environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"} | {
+        "PIP_NO_COMPILE": "0"
+    }
+    checkout = shutil.copytree(
+        ROOT, tmp_path / "checkout", ignore=shutil.ignore_patterns(".*", "tests", "build")
+    )
     (small,) = re.findall(r"`(pip install --no-deps .*?)`", PAGE)
     command = blocks("sh")[0].replace("pip install .", small) if is_small else blocks("sh")[0]
     subprocess.run(command, shell=True, cwd=checkout, env=environment, check=True)
@@ -97,12 +105,23 @@ def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path, is_small):
 
 
 def count_on_after_a_kill(tmp_path, option=""):
-    (program,) = re.findall(r"```python\n(import asyncio.*?)```", (ROOT / "README.md").read_text(encoding="utf-8"), flags=re.DOTALL)
+    (program,) = re.findall(
+        r"```python\n(import asyncio.*?)```",
+        (ROOT / "README.md").read_text(encoding="utf-8"),
+        flags=re.DOTALL,
+    )
     program = program.replace("id=n, ", f"id=n, {option}")
-    options = {"cwd": tmp_path, "env": os.environ | {"PYTHONPATH": str(ROOT)}, "stdout": subprocess.PIPE}
+    options = {
+        "cwd": tmp_path,
+        "env": os.environ | {"PYTHONPATH": str(ROOT)},
+        "stdout": subprocess.PIPE,
+    }
     with ExitStack() as stack:
         program = re.sub(r"127.0.0.1:\d+", lambda _: reserve_address(stack), program)
-        nodes = [stack.enter_context(subprocess.Popen([sys.executable, "-uc", program, n], **options)) for n in "123"]
+        nodes = [
+            stack.enter_context(subprocess.Popen([sys.executable, "-uc", program, n], **options))
+            for n in "123"
+        ]
         for node in nodes:
             stack.callback(node.kill)
         seen = max(int(node.stdout.readline()) for node in nodes)

@@ -17,9 +17,11 @@ from spec.language import Scope
 DOCUMENT = Path(__file__).parents[2] / "docs" / "write-a-spec.md"
 WALK_THROUGH = DOCUMENT.read_text(encoding="utf-8")
 REFERENCE = DOCUMENT.with_name("language.md").read_text(encoding="utf-8")
-STATE, INIT, VOTE, LEAD, INVARIANT, FIXED_VOTE, END, WITNESS = re.findall(r"```python\n(.*?)```", WALK_THROUGH, flags=re.DOTALL)
-UNFINISHED, BROKEN, STUCK, FIXED, REMOVED, TICKETS_CHECKED, CHANNEL_CHECKED, GREEDY_CHECKED = re.findall(
-    r"```text\n\$ (.*?)\n(.*?)```", WALK_THROUGH, flags=re.DOTALL
+STATE, INIT, VOTE, LEAD, INVARIANT, FIXED_VOTE, END, WITNESS = re.findall(
+    r"```python\n(.*?)```", WALK_THROUGH, flags=re.DOTALL
+)
+UNFINISHED, BROKEN, STUCK, FIXED, REMOVED, TICKETS_CHECKED, CHANNEL_CHECKED, GREEDY_CHECKED = (
+    re.findall(r"```text\n\$ (.*?)\n(.*?)```", WALK_THROUGH, flags=re.DOTALL)
 )
 WHOLE = (STATE, INIT, FIXED_VOTE, LEAD, INVARIANT, END, WITNESS)
 
@@ -36,9 +38,20 @@ WHOLE = (STATE, INIT, FIXED_VOTE, LEAD, INVARIANT, END, WITNESS)
         ((), CHANNEL_CHECKED, 0),
         ((), GREEDY_CHECKED, 1),
     ],
-    ids=["unfinished", "broken", "stuck", "fixed", "with the rule removed", "tickets", "channel", "a variant of another file"],
+    ids=[
+        "unfinished",
+        "broken",
+        "stuck",
+        "fixed",
+        "with the rule removed",
+        "tickets",
+        "channel",
+        "a variant of another file",
+    ],
 )
-def test_each_command_prints_what_is_shown(blocks, shown, status, tmp_path, monkeypatch, capsys) -> None:
+def test_each_command_prints_what_is_shown(
+    blocks, shown, status, tmp_path, monkeypatch, capsys
+) -> None:
     monkeypatch.chdir(tmp_path if blocks else DOCUMENT.parents[1])
     monkeypatch.setenv("COLUMNS", "80")
     command, expected = shown
@@ -59,5 +72,13 @@ def test_the_finished_spec_holds_for_four_nodes_and_reaches_its_witness(tmp_path
 
 
 def test_the_reference_names_everything_that_a_spec_imports() -> None:
-    names = set(spec.language.__all__) - {"IonianError", "NotEnabled", "ScopeError", "SpecError", "State", "Step", "Protocol"}
+    names = set(spec.language.__all__) - {
+        "IonianError",
+        "NotEnabled",
+        "ScopeError",
+        "SpecError",
+        "State",
+        "Step",
+        "Protocol",
+    }
     assert [name for name in sorted(names) if not re.search(rf"\b{name}\b", REFERENCE)] == []

@@ -90,7 +90,11 @@ def _fields(data: Iterator[int]) -> Any:
 
 def _messages(package: ModuleType, data: bytes) -> Iterator[Any]:
     """Messages of a package's kinds, out of bytes."""
-    kinds = [kind for name in sorted(vars(package.messages)) if isinstance(kind := getattr(package.messages, name), type) and name[0].isupper()]
+    kinds = [
+        kind
+        for name in sorted(vars(package.messages))
+        if isinstance(kind := getattr(package.messages, name), type) and name[0].isupper()
+    ]
     kinds = [kind for kind in kinds if hasattr(kind, "__dataclass_fields__")]
     source = iter(data)
     with contextlib.suppress(StopIteration):
@@ -101,7 +105,9 @@ def _messages(package: ModuleType, data: bytes) -> Iterator[Any]:
 
 def raft_messages(data: bytes) -> None:
     """Messages to a node of Raft that has stood for election."""
-    node = raft.Raft(raft.Config(1, (1, 2, 3), pre_vote=False), raft.MemoryStorage(), Random(0).randrange)
+    node = raft.Raft(
+        raft.Config(1, (1, 2, 3), pre_vote=False), raft.MemoryStorage(), Random(0).randrange
+    )
     while node.role is raft.Role.FOLLOWER:
         node.tick()
     for message in _messages(raft, data):
@@ -114,7 +120,9 @@ def raft_messages(data: bytes) -> None:
 
 def multi_paxos_messages(data: bytes) -> None:
     """Messages to a node of Multi-Paxos that has stood for election."""
-    node = multi_paxos.Node(multi_paxos.Config(1, (1, 2, 3), max_open_slots=100), Random(0).randrange)
+    node = multi_paxos.Node(
+        multi_paxos.Config(1, (1, 2, 3), max_open_slots=100), Random(0).randrange
+    )
     while node.role is multi_paxos.Role.FOLLOWER:
         node.tick()
     for message in _messages(multi_paxos, data):
@@ -128,7 +136,11 @@ def multi_paxos_messages(data: bytes) -> None:
 def paxos_messages(data: bytes) -> None:
     """Messages to the three machines of a node of Single-Decree Paxos."""
     config = paxos.Config(1, (1, 2, 3), (1, 2, 3), (1, 2, 3))
-    machines: list[Any] = [paxos.Acceptor(config), paxos.Proposer(config, Random(0).randrange), paxos.Learner(config)]
+    machines: list[Any] = [
+        paxos.Acceptor(config),
+        paxos.Proposer(config, Random(0).randrange),
+        paxos.Learner(config),
+    ]
     machines[1].propose(b"value")
     for message in _messages(paxos, data):
         for machine in machines:

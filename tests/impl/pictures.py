@@ -15,7 +15,14 @@ def picture(value: Any) -> Any:
         return [picture(v) for v in value]
     if isinstance(value, set | frozenset):
         return sorted(map(repr, value))
-    names = [*getattr(value, "__dict__", ()), *(name for cls in type(value).__mro__ for name in getattr(cls, "__slots__", ()))]
+    names = [
+        *getattr(value, "__dict__", ()),
+        *(name for cls in type(value).__mro__ for name in getattr(cls, "__slots__", ())),
+    ]
     if type(value).__module__.startswith("impl.") and names:
-        return {name: picture(getattr(value, name)) for name in names if name not in _NOT_STATE and hasattr(value, name)}
+        return {
+            name: picture(getattr(value, name))
+            for name in names
+            if name not in _NOT_STATE and hasattr(value, name)
+        }
     return repr(value)

@@ -17,7 +17,20 @@ from model_check.behaviour.cache_folder import cache_root
 from model_check.behaviour.specs import SHIPPED, find_protocol
 from model_check.behaviour.trace import spec_reference
 
-BROKEN = ["paxos", "--acceptors", "3", "--ballots", "2", "--values", "2", "--without", "adopt", "--engine", "interpreter", "--symmetry"]
+BROKEN = [
+    "paxos",
+    "--acceptors",
+    "3",
+    "--ballots",
+    "2",
+    "--values",
+    "2",
+    "--without",
+    "adopt",
+    "--engine",
+    "interpreter",
+    "--symmetry",
+]
 WALKS = ["simulate", *BROKEN[:-1], "--seed", "1", "--walks", "300", "--steps", "60"]
 SMALL = ["paxos", "--acceptors", "2", "--ballots", "1", "--values", "1", "--engine", "interpreter"]
 
@@ -89,10 +102,18 @@ def test_list_shows_the_specs_and_what_is_in_one(capsys):
         "  raft            Raft, as in Figure 2       node=3 term=2 index=2 value=1",
         "  paxos           Single-Decree Paxos        acceptor=3 ballot=3 value=2",
     ]
-    assert sorted(line.split()[0] for line in lines if line.startswith("  ")) == sorted([*SHIPPED, "ionian"])
+    assert sorted(line.split()[0] for line in lines if line.startswith("  ")) == sorted(
+        [*SHIPPED, "ionian"]
+    )
     assert run(["list", "paxos"]) == 0
     out = capsys.readouterr().out
-    for part in ("  phase_2b: Acceptor a votes for the proposal", "  type_invariant: ", "  agreement: At most one", "  stability: ", "\n  keep the promise\n"):
+    for part in (
+        "  phase_2b: Acceptor a votes for the proposal",
+        "  type_invariant: ",
+        "  agreement: At most one",
+        "  stability: ",
+        "\n  keep the promise\n",
+    ):
         assert part in out
     assert out.endswith(
         "Default scope: --acceptors 3 --ballots 3 --values 2\n"
@@ -118,15 +139,53 @@ def test_check_holds(capsys, tmp_path):
 
 def test_scope_options_come_in_singular_plural_and_anywhere(capsys):
     for arguments in (
-        ["check", "--acceptor", "2", "--ballot=1", "paxos", "--values", "1", "--engine", "interpreter"],
-        ["check", "--engine", "interpreter", "--symmetry", "paxos", "--acceptors", "2", "--ballots", "1", "--value", "1"],
+        [
+            "check",
+            "--acceptor",
+            "2",
+            "--ballot=1",
+            "paxos",
+            "--values",
+            "1",
+            "--engine",
+            "interpreter",
+        ],
+        [
+            "check",
+            "--engine",
+            "interpreter",
+            "--symmetry",
+            "paxos",
+            "--acceptors",
+            "2",
+            "--ballots",
+            "1",
+            "--value",
+            "1",
+        ],
     ):
         assert run(arguments) == 0
         assert "paxos --acceptors 2 --ballots 1 --values 1\n" in capsys.readouterr().out
 
 
 def test_servers_are_nodes(capsys):
-    assert run(["check", "raft", "--servers", "2", "--terms", "1", "--index", "1", "--engine", "interpreter"]) == 0
+    assert (
+        run(
+            [
+                "check",
+                "raft",
+                "--servers",
+                "2",
+                "--terms",
+                "1",
+                "--index",
+                "1",
+                "--engine",
+                "interpreter",
+            ]
+        )
+        == 0
+    )
     assert capsys.readouterr().out.startswith("raft --index 1 --nodes 2 ")
 
 
@@ -142,7 +201,14 @@ def test_help_has_every_command_on_one_screen(capsys):
 def test_help_of_a_spec_shows_its_scope(capsys):
     assert run(["check", "raft", "--help"]) == 0
     out = capsys.readouterr().out
-    for part in ("--node, --nodes", "--index, --indexes N", "--term, --terms", "default 2", "--without", "--symmetry"):
+    for part in (
+        "--node, --nodes",
+        "--index, --indexes N",
+        "--term, --terms",
+        "default 2",
+        "--without",
+        "--symmetry",
+    ):
         assert part in out
 
 
@@ -191,21 +257,44 @@ def test_a_search_goes_on_from_a_step_of_a_trace(capsys, trace_file):
     assert run(["check", *BROKEN, "--from", str(trace_file), "--at", "10"]) == 1
     out = capsys.readouterr().out
     assert f"from the state after step 10 of {trace_file}" in " ".join(out.split())
-    assert f"VIOLATED agreement after 12 steps, the fewest from the state after step 10 of {trace_file}" in " ".join(out.split())
+    assert (
+        f"VIOLATED agreement after 12 steps, the fewest from the state after step 10 of {trace_file}"
+        in " ".join(out.split())
+    )
     assert run(["check", *BROKEN, "--from", str(trace_file), "--at", "0", "--max-depth", "3"]) == 0
 
 
 def test_without_a_rule_of_the_trace_its_steps_are_not_steps(capsys, trace_file):
     whole = [a for a in BROKEN if a not in ("--without", "adopt")]
-    refused(capsys, ["check", *whole, "--from", str(trace_file)], "step 9 is not a step of the protocol")
-    refused(capsys, ["check", *whole, "--ballots", "3", "--from", str(trace_file)], "is a run of paxos at Scope(acceptor=3, ballot=2, value=2)")
-    refused(capsys, ["check", *BROKEN, "--from", str(trace_file), "--at", "99"], "step 99 is not in the trace: it has steps 1 to 12")
+    refused(
+        capsys, ["check", *whole, "--from", str(trace_file)], "step 9 is not a step of the protocol"
+    )
+    refused(
+        capsys,
+        ["check", *whole, "--ballots", "3", "--from", str(trace_file)],
+        "is a run of paxos at Scope(acceptor=3, ballot=2, value=2)",
+    )
+    refused(
+        capsys,
+        ["check", *BROKEN, "--from", str(trace_file), "--at", "99"],
+        "step 99 is not in the trace: it has steps 1 to 12",
+    )
     refused(capsys, ["check", *BROKEN, "--at", "3"], "--from FILE")
 
 
 def test_quorums_that_do_not_intersect_break_agreement(capsys, tmp_path):
     path = tmp_path / "q.json"
-    scope = ["paxos", "--acceptors", "2", "--ballots", "2", "--values", "2", "--engine", "interpreter"]
+    scope = [
+        "paxos",
+        "--acceptors",
+        "2",
+        "--ballots",
+        "2",
+        "--values",
+        "2",
+        "--engine",
+        "interpreter",
+    ]
     assert run(["check", *scope, "--quorums", "explicit:1/2", "--itf", str(path)]) == 1
     assert "--quorums acceptor=explicit:1/2\n" in capsys.readouterr().out
     assert run(["replay", str(path)]) == 0
@@ -218,9 +307,27 @@ def test_a_spec_in_a_file(capsys, toggle):
     assert "false: any(not self.on[s] for s in Switch)" in out
     assert "self.on = {s1: True, s2: True}" in out
     assert "toggle.py:29)" in "".join(out.split())
-    assert run(["check", f"{toggle}:Toggle", "--switch", "2", "--engine", "interpreter", "--constraint", "one"]) == 0
+    assert (
+        run(
+            [
+                "check",
+                f"{toggle}:Toggle",
+                "--switch",
+                "2",
+                "--engine",
+                "interpreter",
+                "--constraint",
+                "one",
+            ]
+        )
+        == 0
+    )
     assert "only through states that satisfy one" in " ".join(capsys.readouterr().out.split())
-    refused(capsys, ["check", str(toggle), "--engine", "interpreter"], "Toggle has no default size for switch; give --switch 2")
+    refused(
+        capsys,
+        ["check", str(toggle), "--engine", "interpreter"],
+        "Toggle has no default size for switch; give --switch 2",
+    )
 
 
 def test_a_search_goes_on_from_a_trace_of_a_spec_in_a_file(capsys, toggle, tmp_path):
@@ -291,7 +398,9 @@ def test_simulate_repeats_itself_and_finds_a_violation(capsys, tmp_path):
     command = ["simulate", *BROKEN[:-3], "--seed", "1", "--walks", "300", "--steps", "60"]
     results = []
     for name in ("a.json", "b.json"):
-        assert run([*command, "--json", str(tmp_path / name), "--itf", str(tmp_path / "t.json")]) == 1
+        assert (
+            run([*command, "--json", str(tmp_path / name), "--itf", str(tmp_path / "t.json")]) == 1
+        )
         results.append(json.loads((tmp_path / name).read_text()))
         del results[-1]["seconds"], results[-1]["compile_seconds"]
     assert results[0] == results[1]
@@ -305,50 +414,111 @@ def test_simulate_repeats_itself_and_finds_a_violation(capsys, tmp_path):
 
 
 REFUSALS = [
-    (["check", "nothing"], ["unknown spec `nothing`; the specs are raft, paxos, ", "for one of your own, write path/to/file.py"]),
+    (
+        ["check", "nothing"],
+        [
+            "unknown spec `nothing`; the specs are raft, paxos, ",
+            "for one of your own, write path/to/file.py",
+        ],
+    ),
     (["check", "language"], ["unknown spec `language`"]),
     (["check", "no/such/file.py"], ["there is no file no/such/file.py; check the path"]),
     (["check"], ["Missing argument 'SPEC'"]),
     (["ckeck", "paxos"], ["no such command: ckeck; did you mean `check`?"]),
     (["check", "Raft"], ["unknown spec `Raft`", "did you mean `raft`?"]),
     (["check", str(Path(__file__).parent)], ["is a folder; name a file in it", "my_protocol.py"]),
-    (["check", "paxos", "--nodes", "3"], ["unknown option --nodes", "--acceptors", "--ballots", "--values", "--without"]),
-    (["check", "paxos", "--acceptor-count", "3"], ["unknown option --acceptor-count", "did you mean `--acceptors`?"]),
-    (["check", "paxos", "--acceptors", "0"], ["the size of `acceptor` must be a whole number of at least 1, got 0"]),
-    (["check", "paxos", "--acceptors", "-3"], ["the size of `acceptor` must be a whole number of at least 1, got -3"]),
+    (
+        ["check", "paxos", "--nodes", "3"],
+        ["unknown option --nodes", "--acceptors", "--ballots", "--values", "--without"],
+    ),
+    (
+        ["check", "paxos", "--acceptor-count", "3"],
+        ["unknown option --acceptor-count", "did you mean `--acceptors`?"],
+    ),
+    (
+        ["check", "paxos", "--acceptors", "0"],
+        ["the size of `acceptor` must be a whole number of at least 1, got 0"],
+    ),
+    (
+        ["check", "paxos", "--acceptors", "-3"],
+        ["the size of `acceptor` must be a whole number of at least 1, got -3"],
+    ),
     (["check", "paxos", "--acceptors", "many"], ["'many' is not a valid integer"]),
     (["check", "raft", "--nodes", "three"], ["(see `ionian check raft --help`)"]),
-    (["break", "raft", "--rule", "vote", "once"], ["(once); a value follows its option, in quotes if it has spaces"]),
-    (["prove", "raft", "--lemma"], ["'--lemma' requires an argument", "(see `ionian prove --help`)"]),
+    (
+        ["break", "raft", "--rule", "vote", "once"],
+        ["(once); a value follows its option, in quotes if it has spaces"],
+    ),
+    (
+        ["prove", "raft", "--lemma"],
+        ["'--lemma' requires an argument", "(see `ionian prove --help`)"],
+    ),
     (["trace", "validate", "x", "--html"], ["(see `ionian trace validate --help`)"]),
     (["export", "tla", "paxos", "-o"], ["(see `ionian export tla --help`)"]),
     (["refine", "impl", "raft", "--seeds"], ["(see `ionian refine impl --help`)"]),
     (["check", "paxos", "raft"], ["(raft) (see `ionian check paxos --help`)"]),
-    (["check", "paxos", "--acceptors", "1000000"], ["--acceptors 1000000 is too large for any search; the greatest number is 12"]),
+    (
+        ["check", "paxos", "--acceptors", "1000000"],
+        ["--acceptors 1000000 is too large for any search; the greatest number is 12"],
+    ),
     (["check", "raft", "--nods", "3"], ["unknown option --nods; did you mean `--nodes`?"]),
     (["trace", "run.ndjson"], ["`validate` is missing; write `ionian trace validate run.ndjson`"]),
     (["export", "paxos"], ["`tla` is missing; write `ionian export tla paxos`"]),
     (["check", "paxos", "--without", "gravity"], ["no rule `gravity`", "keep-the-promise"]),
-    (["check", "raft", "--without", "c"], ["`c` could be any of these rules: candidates-log", "commit-needs-a-majority", "write more of the name"]),
-    (["check", "paxos", "--without", "keep promises"], ["no rule `keep promises`", "did you mean `keep-the-promise`?"]),
+    (
+        ["check", "raft", "--without", "c"],
+        [
+            "`c` could be any of these rules: candidates-log",
+            "commit-needs-a-majority",
+            "write more of the name",
+        ],
+    ),
+    (
+        ["check", "paxos", "--without", "keep promises"],
+        ["no rule `keep promises`", "did you mean `keep-the-promise`?"],
+    ),
     (["check", "paxos", "--property", "agrement"], ["did you mean `agreement`?"]),
-    (["break", "paxos", "--rule", "keep promises"], ["no rule `keep promises` to remove", "did you mean `keep-the-promise`?"]),
-    (["check", "paxos", "--property", "beauty"], ["property `beauty` is unknown; there is type_invariant, agreement"]),
+    (
+        ["break", "paxos", "--rule", "keep promises"],
+        ["no rule `keep promises` to remove", "did you mean `keep-the-promise`?"],
+    ),
+    (
+        ["check", "paxos", "--property", "beauty"],
+        ["property `beauty` is unknown; there is type_invariant, agreement"],
+    ),
     (["check", "paxos", "--constraint", "few"], ["constraint `few` is unknown"]),
     (["check", "paxos", "--engine", "steam"], ["'steam' is not one of"]),
     (["check", "paxos", "--workers", "0"], ["0 is not in the range 1<=x<=256"]),
     (["check", "paxos", "--workers", "100000"], ["100000 is not in the range 1<=x<=256"]),
-    (["check", "paxos", "--json", "/tmp/one", "--itf", "/tmp/../tmp/one"], ["--itf", "another option writes the same file"]),
+    (
+        ["check", "paxos", "--json", "/tmp/one", "--itf", "/tmp/../tmp/one"],
+        ["--itf", "another option writes the same file"],
+    ),
     (["check", "paxos", "--max-depth", "-1"], ["-1 is not in the range x>=0"]),
-    (["check", "paxos", "--max-memory", "lots"], ["`lots` is not an amount of memory; write e.g. 500MB or 4GB"]),
+    (
+        ["check", "paxos", "--max-memory", "lots"],
+        ["`lots` is not an amount of memory; write e.g. 500MB or 4GB"],
+    ),
     (["check", "paxos", "--quorums", "feelings"], ["--quorums feelings: not a quorum system"]),
     (["check", "paxos", "--quorums", "weighted:1,x,1"], ["not a quorum system"]),
-    (["check", "paxos", "--quorums", "weighted:1,1"], ["got 2 weights for 3 members; give one for each member"]),
-    (["check", "paxos", "--quorums", "explicit:1/9"], ["each quorum must name one or more of the members 1 to 3"]),
-    (["check", "paxos", "--quorums", "value=majorities"], ["has no quorums of `value`, but of acceptor"]),
+    (
+        ["check", "paxos", "--quorums", "weighted:1,1"],
+        ["got 2 weights for 3 members; give one for each member"],
+    ),
+    (
+        ["check", "paxos", "--quorums", "explicit:1/9"],
+        ["each quorum must name one or more of the members 1 to 3"],
+    ),
+    (
+        ["check", "paxos", "--quorums", "value=majorities"],
+        ["has no quorums of `value`, but of acceptor"],
+    ),
     (["check", "consensus", "--quorums", "majorities"], ["has no quorums; leave the option out"]),
     (["check", "etcd-raft", "--quorums", "majorities"], ["has no quorums; leave the option out"]),
-    (["check", "paxos", "--json", "/no/such/folder/r.json"], ["--json", "/no/such/folder/r.json cannot be written: No such file or directory"]),
+    (
+        ["check", "paxos", "--json", "/no/such/folder/r.json"],
+        ["--json", "/no/such/folder/r.json cannot be written: No such file or directory"],
+    ),
     (["check", "paxos", "--itf", "/"], ["cannot be written: it is a folder"]),
     (["replay", "no-such-file"], ["no-such-file: cannot be read: No such file or directory"]),
     (["replay", __file__], ["not a trace: line 1, column 3"]),
@@ -363,13 +533,25 @@ def test_wrong_usage_is_one_message(capsys, arguments, parts):
 
 SPEC_ERRORS = [
     ("x = (\n", ["'(' was never closed", ":1:"]),
-    ("import no_such_module\n", ["this file cannot be imported: ModuleNotFoundError: No module named 'no_such_module'", ":1:"]),
+    (
+        "import no_such_module\n",
+        [
+            "this file cannot be imported: ModuleNotFoundError: No module named 'no_such_module'",
+            ":1:",
+        ],
+    ),
     ("\n\nprint(1 / 0)\n", ["this file cannot be imported: ZeroDivisionError", ":3:"]),
     ("import sys\nsys.exit(0)\n", ["this file cannot be imported: SystemExit: 0", ":2:"]),
     ("\0", ["null bytes", "mine.py:1:1:"]),
     ("x = 1\n", ["has no protocol; write one: class MyProtocol(Protocol)"]),
-    (TOGGLE.replace("True\n", "1\n"), [":19:", "`1` is a plain number; a value of type bool is needed here"]),
-    (TOGGLE + "\n\nclass Other(Toggle):\n    pass\n", ["has 2 protocols: Toggle, Other; name one: ", ":Toggle"]),
+    (
+        TOGGLE.replace("True\n", "1\n"),
+        [":19:", "`1` is a plain number; a value of type bool is needed here"],
+    ),
+    (
+        TOGGLE + "\n\nclass Other(Toggle):\n    pass\n",
+        ["has 2 protocols: Toggle, Other; name one: ", ":Toggle"],
+    ),
 ]
 
 
@@ -400,27 +582,45 @@ def test_a_file_is_replaced_whole_or_not_at_all(tmp_path, monkeypatch):
 
 
 def test_a_reader_that_leaves_early_is_no_error():
-    command = f"{sys.executable} -m ionian check {' '.join(SMALL)} | head -n 1; exit ${{PIPESTATUS[0]}}"
-    done = subprocess.run(["bash", "-c", command], capture_output=True, text=True, env={**os.environ, "PYTHONPATH": "."}, check=False)
+    command = (
+        f"{sys.executable} -m ionian check {' '.join(SMALL)} | head -n 1; exit ${{PIPESTATUS[0]}}"
+    )
+    done = subprocess.run(
+        ["bash", "-c", command],
+        capture_output=True,
+        text=True,
+        env={**os.environ, "PYTHONPATH": "."},
+        check=False,
+    )
     assert done.stdout.startswith("paxos")
     assert "Traceback" not in done.stderr
 
 
-def test_input_for_another_command_names_that_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_input_for_another_command_names_that_command(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     history, root = tmp_path / "history.ndjson", Path(__file__).parents[2]
     history.write_text('{"client": 1, "operation": "read"}\n')
     refused(capsys, ["trace", "validate", str(history)], "`ionian linearize`")
-    refused(capsys, ["replay", str(root / "tests/data/correct-rafts/bootstrapped-disks.ndjson")], "`ionian trace validate`")
+    refused(
+        capsys,
+        ["replay", str(root / "tests/data/correct-rafts/bootstrapped-disks.ndjson")],
+        "`ionian trace validate`",
+    )
     refused(capsys, ["check", str(root / "impl/raft")], "`ionian refine impl raft`")
     refused(capsys, ["validate"], "trace validate")
 
 
-def test_an_exception_in_an_edited_implementation_is_one_message(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_exception_in_an_edited_implementation_is_one_message(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     monkeypatch.delattr("impl.raft.state.State.send_after_write")
     refused(capsys, ["latency"], "impl/raft/", "AttributeError")
 
 
-def test_a_terminal_gets_errors_wrapped_between_words(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_terminal_gets_errors_wrapped_between_words(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     run(["break", "raft", "--rule", "x"])
     whole = capsys.readouterr().err
     monkeypatch.setenv("COLUMNS", "60")

@@ -51,7 +51,19 @@ def test_a_saved_run_opens_in_any_form_and_from_any_folder(tmp_path, monkeypatch
     for store in STORED.values():
         (tmp_path / "run").write_bytes(store(text))
         assert run(["replay", str(tmp_path / "run")]) == 0
-    assert run(["check", str(tmp_path / "tagged.py"), "--engine", "interpreter", "--from", str(tmp_path / "run")]) == 1
+    assert (
+        run(
+            [
+                "check",
+                str(tmp_path / "tagged.py"),
+                "--engine",
+                "interpreter",
+                "--from",
+                str(tmp_path / "run"),
+            ]
+        )
+        == 1
+    )
     shown = capsys.readouterr().out
     assert r"\x1b[2J writes 1" in shown
     assert not {"\x1b", "\x9b"} & {*shown}
@@ -133,8 +145,13 @@ def test_a_long_limit_of_the_solver_does_not_wrap():
 
 
 def test_a_long_chain_of_elif(tmp_path):
-    branches = "".join(f"        elif v == {i}:\n            self.sent |= {{Write(v)}}\n" for i in range(120))
-    text = SPEC.replace("        self.sent |= {Write(v)}\n", f"        if v == 120:\n            self.sent = Set()\n{branches}")
+    branches = "".join(
+        f"        elif v == {i}:\n            self.sent |= {{Write(v)}}\n" for i in range(120)
+    )
+    text = SPEC.replace(
+        "        self.sent |= {Write(v)}\n",
+        f"        if v == 120:\n            self.sent = Set()\n{branches}",
+    )
     (path := tmp_path / "long.py").write_text(text)
     assert run(["check", str(path), "--workers", "1"]) == 1
 

@@ -82,7 +82,15 @@ DISCARDED = {
 def python(program: str, *arguments: str, **settings: object) -> subprocess.Popen[str]:
     """Run a program beside the packages, as the leader of a group of processes."""
     command = [sys.executable, "-c", MINDS_CTRL_C, program, *arguments]
-    return subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, start_new_session=True, **settings)
+    return subprocess.Popen(
+        command,
+        cwd=ROOT,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        text=True,
+        start_new_session=True,
+        **settings,
+    )
 
 
 # What started the tests may ignore Ctrl-C, as a shell's `&` does, and its children with it.
@@ -101,7 +109,12 @@ def test_ctrl_c_is_not_lost_where_python_discards_exceptions(place: str) -> None
 
 
 def test_other_exceptions_in_destructors_are_still_reported() -> None:
-    process = python(WORK.replace("{work}", "class Fails:\n    def __del__(self): 1 // 0\ndef work():\n    Fails()\n    Dies()"))
+    process = python(
+        WORK.replace(
+            "{work}",
+            "class Fails:\n    def __del__(self): 1 // 0\ndef work():\n    Fails()\n    Dies()",
+        )
+    )
     _, err = process.communicate()
     assert process.returncode == 3
     assert err.count("ZeroDivisionError") == 1
@@ -206,15 +219,27 @@ ionian.main()
     [
         (["check", "raft", "--engine", "interpreter"], "distinct of", "distinct_states"),
         (["refine", "impl", "raft", "--seeds", "1000000"], "events checked", "runs"),
-        (["bmc", "raft", "--nodes", "3", "--terms", "3", "--depth", "40"], "no violation within", "depth"),
+        (
+            ["bmc", "raft", "--nodes", "3", "--terms", "3", "--depth", "40"],
+            "no violation within",
+            "depth",
+        ),
         (["prove", "raft", "--jobs", "2"], "obligations", "obligations"),
     ],
     ids=["check", "refine impl", "bmc", "prove"],
 )
-def test_a_batch_system_s_stop_leaves_the_figures_so_far(command: list[str], begun: str, covered: str, tmp_path: Path) -> None:
+def test_a_batch_system_s_stop_leaves_the_figures_so_far(
+    command: list[str], begun: str, covered: str, tmp_path: Path
+) -> None:
     """SIGTERM goes to the whole group of processes, twice, as `timeout` sends it."""
     file = tmp_path / "result.json"
-    process = python(IN_A_BATCH, *command, "--json", str(file), env={**os.environ, "IONIAN_CACHE_DIR": str(tmp_path)})
+    process = python(
+        IN_A_BATCH,
+        *command,
+        "--json",
+        str(file),
+        env={**os.environ, "IONIAN_CACHE_DIR": str(tmp_path)},
+    )
     assert process.stderr is not None
     # Two lines a second: a text that never comes fails, and does not hang.
     assert any(begun in line for line in islice(process.stderr, 120))
@@ -258,7 +283,9 @@ ionian.main()
     ],
     ids=lambda text: text.split()[0],
 )
-def test_an_interrupt_after_the_search_does_not_lose_its_result(command: str, verdict: str, tmp_path: Path) -> None:
+def test_an_interrupt_after_the_search_does_not_lose_its_result(
+    command: str, verdict: str, tmp_path: Path
+) -> None:
     file = tmp_path / "result.json"
     process = python(AFTER_THE_SEARCH, *command.split(), "--json", str(file))
     out, err = process.communicate()
@@ -336,12 +363,30 @@ TRACE = str(ROOT / "tests" / "data" / "etcd" / "joint-1.ndjson.gz")
     ("command", "place"),
     [
         (["trace", "validate", TRACE, TRACE, TRACE], "ionian.cli.trace.check_trace"),
-        (["run", "raft", "--runs", "3", "--seconds", "1"], "ionian.cli.run_cluster.Simulation.settle"),
-        (["latency", "--topology", "three-zones", "--nodes", "3", "--nodes", "5", "--operations", "10"], "ionian.cli.latency.run_study"),
+        (
+            ["run", "raft", "--runs", "3", "--seconds", "1"],
+            "ionian.cli.run_cluster.Simulation.settle",
+        ),
+        (
+            [
+                "latency",
+                "--topology",
+                "three-zones",
+                "--nodes",
+                "3",
+                "--nodes",
+                "5",
+                "--operations",
+                "10",
+            ],
+            "ionian.cli.latency.run_study",
+        ),
     ],
     ids=["trace validate", "run", "latency"],
 )
-def test_results_before_an_interrupt_are_written(command: list[str], place: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_results_before_an_interrupt_are_written(
+    command: list[str], place: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     file = tmp_path / "result.json"
     monkeypatch.setattr(place, interrupted_at_call(2, pkgutil.resolve_name(place)))
     assert run([*command, "--json", str(file)]) == 3
@@ -352,7 +397,9 @@ def test_results_before_an_interrupt_are_written(command: list[str], place: str,
         assert [result["verdict"] for result in found] in (["valid"], ["linearizable", "undecided"])
 
 
-def test_a_failure_is_reported_though_its_run_is_not_yet_the_shortest(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_failure_is_reported_though_its_run_is_not_yet_the_shortest(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(State, "send_after_write", State.send)
     monkeypatch.setattr("conformance.campaign.shorten", interrupted_at_call(1, print))
     campaign = Campaign(IMPLEMENTATIONS["raft"], 3)
@@ -360,9 +407,15 @@ def test_a_failure_is_reported_though_its_run_is_not_yet_the_shortest(monkeypatc
     assert (campaign.verdict, campaign.stopped) == ("diverges", "interrupted")
 
 
-def test_an_interrupted_compilation_leaves_nothing_in_the_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_interrupted_compilation_leaves_nothing_in_the_cache(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path))
     monkeypatch.setattr(explorer.Explorer, "_compile", interrupted_at_call(1, print))
     found = check(Consensus(Consensus.default_scope))
-    assert (found.verdict, found.stopped, found.distinct_states) == ("inconclusive", "interrupted", 0)
+    assert (found.verdict, found.stopped, found.distinct_states) == (
+        "inconclusive",
+        "interrupted",
+        0,
+    )
     assert list(tmp_path.iterdir()) == []

@@ -83,7 +83,9 @@ class Jobs(Protocol):
 
 def data_of(page):
     """The trace within a page."""
-    return json.loads(re.search(r'<script type="application/json" id="trace">(.*?)</script>', page, re.DOTALL)[1])
+    return json.loads(
+        re.search(r'<script type="application/json" id="trace">(.*?)</script>', page, re.DOTALL)[1]
+    )
 
 
 @pytest.fixture(scope="module")
@@ -100,7 +102,11 @@ def paxos_page():
 
 def test_the_page_says_what_was_checked_and_why_it_is_violated(paxos_page):
     data = data_of(paxos_page)
-    assert (data["spec"], data["scope"], data["without"]) == ("paxos", {"acceptor": 2, "ballot": 2, "value": 2}, ["keep the promise"])
+    assert (data["spec"], data["scope"], data["without"]) == (
+        "paxos",
+        {"acceptor": 2, "ballot": 2, "value": 2},
+        ["keep the promise"],
+    )
     assert data["reason"]["name"] == "agreement"
     assert data["reason"]["doc"] == "At most one value is chosen."
     assert data["reason"]["false"] == "v == w"
@@ -112,7 +118,12 @@ def test_a_received_message_leads_back_to_the_step_that_sent_it(paxos_page):
     assert (rows[3]["caption"], rows[3]["sent"]) == ("a1 promises ballot 0", 1)
     # Ballots have no lane of their own, so the message comes from the last column, and a1 is the first.
     drawn = re.findall(r"<tr>.*?</tr>", paxos_page)[4]
-    assert re.findall(r'<td class="([^"]*)">(?:<b class="([^"]*)")?', drawn) == [("from-right", "cell acting"), ("across", ""), ("to-left", ""), ("what", "")]
+    assert re.findall(r'<td class="([^"]*)">(?:<b class="([^"]*)")?', drawn) == [
+        ("from-right", "cell acting"),
+        ("across", ""),
+        ("to-left", ""),
+        ("what", ""),
+    ]
     assert rows[1]["caption"] == "ballot 0 asks all for promises"
 
 
@@ -147,19 +158,36 @@ def test_a_protocol_without_lanes_has_its_steps():
 
 def test_a_violated_refinement_shows_the_abstract_states():
     protocol = Voting(SMALL_PAXOS, without=("vote only where it is safe",))
-    reason = data_of(write_page(protocol, refine(protocol, Consensus, engine="interpreter").trace))["reason"]
-    assert (reason["name"], reason["doc"]) == ("refinement of Consensus", "Step 4 is not a step of Consensus.")
-    assert reason["values"] == ["Consensus before: chosen = {v1}", "Consensus after: chosen = {v1, v2}"]
+    reason = data_of(write_page(protocol, refine(protocol, Consensus, engine="interpreter").trace))[
+        "reason"
+    ]
+    assert (reason["name"], reason["doc"]) == (
+        "refinement of Consensus",
+        "Step 4 is not a step of Consensus.",
+    )
+    assert reason["values"] == [
+        "Consensus before: chosen = {v1}",
+        "Consensus after: chosen = {v1, v2}",
+    ]
 
 
 def test_commands_write_the_page(tmp_path, capsys):
-    found, replayed, trace = tmp_path / "found.html", tmp_path / "replayed.html", tmp_path / "trace.itf.json"
+    found, replayed, trace = (
+        tmp_path / "found.html",
+        tmp_path / "replayed.html",
+        tmp_path / "trace.itf.json",
+    )
     broken = ["check", "consensus", "--without", "choose only once", "--engine", "interpreter"]
     assert run([*broken, "--html", str(found), "--itf", str(trace)]) == 1
     assert run(["replay", str(trace), "--html", str(replayed)]) == 0
     assert found.read_text() == replayed.read_text()
     capsys.readouterr()
-    assert run(["check", "consensus", "--engine", "interpreter", "--html", str(tmp_path / "none.html")]) == 0
+    assert (
+        run(
+            ["check", "consensus", "--engine", "interpreter", "--html", str(tmp_path / "none.html")]
+        )
+        == 0
+    )
     assert "none.html is not written" in capsys.readouterr().err
     assert not (tmp_path / "none.html").exists()
 
@@ -187,15 +215,31 @@ document.body.replaceChildren(JSON.stringify(seen));
 
 
 def test_keys_and_clicks_choose_the_step_whose_state_is_shown(jobs_page, tmp_path):
-    browser = next(filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None)
+    browser = next(
+        filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None
+    )
     if browser is None:
         pytest.skip("no Chromium on PATH; on Debian: apt-get install chromium")
     path = tmp_path / "page.html"
     path.write_text(jobs_page.replace("</body>", f"{PRESS}</body>"))
-    quiet = ["--headless", "--disable-gpu", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"]
+    quiet = [
+        "--headless",
+        "--disable-gpu",
+        "--no-first-run",
+        "--disable-background-networking",
+        "--disable-component-update",
+        "--disable-sync",
+    ]
     # As root, Chromium starts only without its sandbox.
     as_root = ["--no-sandbox"] if hasattr(os, "geteuid") and os.geteuid() == 0 else []
-    command = [browser, *quiet, *as_root, f"--user-data-dir={tmp_path / 'profile'}", "--dump-dom", path.as_uri()]
+    command = [
+        browser,
+        *quiet,
+        *as_root,
+        f"--user-data-dir={tmp_path / 'profile'}",
+        "--dump-dom",
+        path.as_uri(),
+    ]
     shown = subprocess.run(command, capture_output=True, text=True, timeout=120, check=True).stdout
     seen = json.loads(html.unescape(re.search(r"<body>(.*?)</body>", shown, re.DOTALL)[1]))
     assert seen[:9] == [f"#{step}#{step}" for step in (1, 2, 1, 4, 4, 3, 0, 0, 1)]

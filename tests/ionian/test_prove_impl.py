@@ -40,9 +40,28 @@ def with_edit(folder, file, old, new):
 
     def python(*words):
         environment = os.environ | {"PYTHONPATH": f"{folder}{os.pathsep}{ROOT}"}
-        return subprocess.run([sys.executable, *words], cwd=folder, env=environment, capture_output=True, text=True, check=False)
+        return subprocess.run(
+            [sys.executable, *words],
+            cwd=folder,
+            env=environment,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
 
-    return python("-m", "ionian", "prove", "impl", "paxos", "--nodes", "2", "--jobs", "1", "--json", "result.json"), python
+    return python(
+        "-m",
+        "ionian",
+        "prove",
+        "impl",
+        "paxos",
+        "--nodes",
+        "2",
+        "--jobs",
+        "1",
+        "--json",
+        "result.json",
+    ), python
 
 
 @pytest.mark.slow
@@ -53,7 +72,10 @@ def test_the_verdict_names_its_scope_its_assumptions_and_the_unreached_lines(tmp
     assert out.startswith("PROVED  impl/paxos follows paxos, for each of 2 nodes\n")
     assert all(assumption in out for assumption in result["assumptions"])
     assert len(out.splitlines()) < 24
-    assert {(o["node"], o["status"], o["reused"]) for o in result["obligations"]} == {(1, "proved", False), (2, "proved", False)}
+    assert {(o["node"], o["status"], o["reused"]) for o in result["obligations"]} == {
+        (1, "proved", False),
+        (2, "proved", False),
+    }
 
     assert run(["prove", "impl", "paxos", "--nodes", "2", "--full"]) == 0
     out = capsys.readouterr().out
@@ -70,20 +92,36 @@ def test_the_verdict_names_its_scope_its_assumptions_and_the_unreached_lines(tmp
 
 @pytest.mark.slow
 def test_a_failure_has_status_1_and_python_that_repeats_it(tmp_path):
-    ended, python = with_edit(tmp_path, "acceptor.py", "message.ballot < max_bal", "message.ballot.round < max_bal.round")
+    ended, python = with_edit(
+        tmp_path, "acceptor.py", "message.ballot < max_bal", "message.ballot.round < max_bal.round"
+    )
     assert ended.returncode == 1, ended.stderr
     code, _, story = ended.stdout.partition("\n")[2].partition("\n\n")
-    assert [line.split()[0] for line in story.splitlines() if line[0] != " "][:3] == ["state", "call", "after"]
+    assert [line.split()[0] for line in story.splitlines() if line[0] != " "][:3] == [
+        "state",
+        "call",
+        "after",
+    ]
     assert "it may be unreachable" in story
     assert "REFUTED  impl/paxos at node 1 of 2: acceptor, Prepare" in story
     assert json.loads((tmp_path / "result.json").read_text())["reproduction"] == code
-    assert "AssertionError: This claim fails: The spec's step `phase_1b` is possible" in python("-c", code).stderr
+    assert (
+        "AssertionError: This claim fails: The spec's step `phase_1b` is possible"
+        in python("-c", code).stderr
+    )
 
 
 @pytest.mark.slow
 def test_python_without_a_model_has_status_3_with_its_line(tmp_path):
-    ended, _ = with_edit(tmp_path, "acceptor.py", "        vote = self.state.max_vote\n", "        vote = self.state.max_vote\n        print(vote)\n")
-    line = (tmp_path / "impl/paxos/acceptor.py").read_text().splitlines().index("        print(vote)") + 1
+    ended, _ = with_edit(
+        tmp_path,
+        "acceptor.py",
+        "        vote = self.state.max_vote\n",
+        "        vote = self.state.max_vote\n        print(vote)\n",
+    )
+    line = (tmp_path / "impl/paxos/acceptor.py").read_text().splitlines().index(
+        "        print(vote)"
+    ) + 1
     assert ended.returncode == 3, ended.stderr
     assert f"impl/paxos/acceptor.py:{line}: `print` has no model" in ended.stdout
     assert "to do: remove it, or write it in Python that has a model" in ended.stdout
@@ -110,7 +148,8 @@ def test_bad_input_gets_one_message(words, message, capsys):
 
 
 @pytest.mark.parametrize(
-    "options", [{"name": "Raft"}, {"nodes": 0}, {"nodes": 3.0}, {"nodes": True}, {"timeout": 0}, {"seed": -1}]
+    "options",
+    [{"name": "Raft"}, {"nodes": 0}, {"nodes": 3.0}, {"nodes": True}, {"timeout": 0}, {"seed": -1}],
 )
 def test_the_function_refuses_a_wrong_argument(options):
     with pytest.raises(ionian.IonianError):
@@ -137,7 +176,9 @@ def test_the_bars_and_the_report_of_an_interrupted_proof():
         f"node 1 [#{'.' * 19}] 1 of 18; next: acceptor, Accept",
         f"node 2 [{'.' * 20}] 0 of 18; next: acceptor, Prepare",
     ]
-    assert str(result).startswith("INCONCLUSIVE  impl/paxos: interrupted; 35 of 36 obligations are open\n")
+    assert str(result).startswith(
+        "INCONCLUSIVE  impl/paxos: interrupted; 35 of 36 obligations are open\n"
+    )
     assert "next: ionian prove impl paxos --nodes 2 --seed 7 (" in str(result)
     assert result.to_json()["unfinished"][0] == {"call": "acceptor, Accept", "node": 1}
 

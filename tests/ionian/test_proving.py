@@ -174,7 +174,11 @@ def test_the_defaults_are_the_commands_and_the_page_names_what_exists():
     assert Limits(parameters["timeout"].default, parameters["seed"].default) == Limits()
     first, *by_name = parameters
     assert f"`prove({first}, *, {', '.join(by_name)})`" in API
-    fields = {name.removesuffix("()") for names, _ in table(API, "field of `ProofResult`") for name in names}
+    fields = {
+        name.removesuffix("()")
+        for names, _ in table(API, "field of `ProofResult`")
+        for name in names
+    }
     assert fields <= set(dir(prove(Lock)))
 
 

@@ -19,7 +19,9 @@ def _wide(monkeypatch):
     monkeypatch.setenv("COLUMNS", "400")
 
 
-@pytest.mark.parametrize("command", [["raft", "--nodes", "5"], ["multi-paxos", "--model", "kv"], ["paxos"]])
+@pytest.mark.parametrize(
+    "command", [["raft", "--nodes", "5"], ["multi-paxos", "--model", "kv"], ["paxos"]]
+)
 def test_a_correct_cluster(command, capsys):
     assert run(["run", *command, "--seconds", "2", "--runs", "2"]) == 0
     verdict, covered, *of_raft, operations, following = capsys.readouterr().out.splitlines()
@@ -27,17 +29,27 @@ def test_a_correct_cluster(command, capsys):
     assert re.fullmatch(features if "raft" in command else "", "".join(of_raft))
     thing = "key-value store" if "kv" in command else "register"
     assert verdict == f"LINEARIZABLE  2 runs of {command[0]}: clients saw one consistent {thing}"
-    assert re.fullmatch(r"covered: \d nodes, [\d,]+ injected faults; afterwards, clients were served", covered)
+    assert re.fullmatch(
+        r"covered: \d nodes, [\d,]+ injected faults; afterwards, clients were served", covered
+    )
     total, *ended = (int(n.replace(",", "")) for n in re.findall(r"[\d,]*\d", operations))
-    assert re.fullmatch(r"[\d,]+ client operations: [\d,]+ answered, [\d,]+ refused, [\d,]+ without an answer", operations)
+    assert re.fullmatch(
+        r"[\d,]+ client operations: [\d,]+ answered, [\d,]+ refused, [\d,]+ without an answer",
+        operations,
+    )
     assert total == sum(ended) > ended[0] // 2 > 0
-    more = re.fullmatch(r"not covered: other seeds; next: ionian (run .* --seconds 2 .*--seed 2 --runs 20)", following)[1]
+    more = re.fullmatch(
+        r"not covered: other seeds; next: ionian (run .* --seconds 2 .*--seed 2 --runs 20)",
+        following,
+    )[1]
     assert run(more.replace("--runs 20", "--runs 1").split()) == 0
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["multi-paxos", "multi_paxos"])
-@pytest.mark.parametrize("command", [["refine", "impl", "--seeds", "1"], ["run", "--seconds", "1"]], ids=lambda c: c[0])
+@pytest.mark.parametrize(
+    "command", [["refine", "impl", "--seeds", "1"], ["run", "--seconds", "1"]], ids=lambda c: c[0]
+)
 def test_a_name_may_be_that_of_the_module(command, name):
     assert run([*command, name]) == 0
 
@@ -46,7 +58,23 @@ def test_the_files_are_the_same_each_time(tmp_path):
     written = []
     for name in ("a", "b"):
         history, verdicts = tmp_path / f"{name}.ndjson", tmp_path / f"{name}.json"
-        assert run(["run", "raft", "--seed", "7", "--seconds", "2", "--history", str(history), "--json", str(verdicts)]) == 0
+        assert (
+            run(
+                [
+                    "run",
+                    "raft",
+                    "--seed",
+                    "7",
+                    "--seconds",
+                    "2",
+                    "--history",
+                    str(history),
+                    "--json",
+                    str(verdicts),
+                ]
+            )
+            == 0
+        )
         (verdict,) = json.loads(verdicts.read_text())
         written.append((history.read_bytes(), verdict["events"]))
         assert (verdict["seed"], verdict["verdict"], verdict["refused"]) == (7, "linearizable", 0)
@@ -78,11 +106,21 @@ def test_a_bug_that_clients_see(monkeypatch, capsys):
     monkeypatch.setattr(reads, "_begin", unconfirmed)
     assert run(["run", "raft", "--runs", "20"]) == 1
     out = capsys.readouterr().out
-    assert re.search(r"^The violation is at [\d.]+ s. The last faults before it:\n  [\d.]+ (to [\d.]+ )?s: ", out, re.MULTILINE)
-    assert re.search(r"^read\(\) -> null \(client \d, line \d+\) does not fit: the value was \d+\.$", out, re.MULTILINE)
+    assert re.search(
+        r"^The violation is at [\d.]+ s. The last faults before it:\n  [\d.]+ (to [\d.]+ )?s: ",
+        out,
+        re.MULTILINE,
+    )
+    assert re.search(
+        r"^read\(\) -> null \(client \d, line \d+\) does not fit: the value was \d+\.$",
+        out,
+        re.MULTILINE,
+    )
     verdict, again = out.splitlines()[-2:]
     assert re.match(r"NOT LINEARIZABLE  raft, 3 nodes, seed \d+: ", verdict)
-    command = re.fullmatch(r"next: ionian (run raft --seed \d+ --full) \(the run again, with all faults\)", again)[1]
+    command = re.fullmatch(
+        r"next: ionian (run raft --seed \d+ --full) \(the run again, with all faults\)", again
+    )[1]
     assert run(command.split()) == 1
     shown = capsys.readouterr().out
     assert shown.startswith("SimulatedCluster(protocol='raft', nodes=3, ")
@@ -93,8 +131,13 @@ def test_a_bug_that_nodes_see(monkeypatch, capsys, tmp_path):
     monkeypatch.setattr(Log, "is_up_to_date", lambda log, last_index, last_term: True)
     assert run(["run", "raft", "--runs", "20", "--json", str(tmp_path / "verdicts.json")]) == 1
     out = capsys.readouterr().out
-    assert re.search(r"A node sent a message that no correct node sends; \d+ more followed:\nAt \d+ µs n\d rejected AppendEntries\.\w+: .*\.\n", out)
-    assert re.search(r"^DIVERGES  impl/raft: a node sent an invalid message \(seed \d+\)$", out, re.MULTILINE)
+    assert re.search(
+        r"A node sent a message that no correct node sends; \d+ more followed:\nAt \d+ µs n\d rejected AppendEntries\.\w+: .*\.\n",
+        out,
+    )
+    assert re.search(
+        r"^DIVERGES  impl/raft: a node sent an invalid message \(seed \d+\)$", out, re.MULTILINE
+    )
     found = json.loads((tmp_path / "verdicts.json").read_text())[-1]
     assert found["refused"] > 0
     assert (found["verdict"], found["caveats"]) == ("diverges", [])
@@ -121,8 +164,15 @@ def test_a_node_that_fails(monkeypatch, capsys, tmp_path):
     monkeypatch.setattr(Log, "last_match_candidate", broken)
     assert run(["run", "raft", "--runs", "20", "--json", str(tmp_path / "verdicts.json")]) == 1
     out = capsys.readouterr().out
-    assert re.search(r"test_run_cluster.py:\d+, in broken: return {}\[term\]\n  at \d+ µs \(event \d+, seed \d+\), while n\d handled Append", out)
-    assert re.search(r"^KeyError: \d+\n\nDIVERGES  impl/raft: a node failed with KeyError \(seed \d+\)$", out, re.MULTILINE)
+    assert re.search(
+        r"test_run_cluster.py:\d+, in broken: return {}\[term\]\n  at \d+ µs \(event \d+, seed \d+\), while n\d handled Append",
+        out,
+    )
+    assert re.search(
+        r"^KeyError: \d+\n\nDIVERGES  impl/raft: a node failed with KeyError \(seed \d+\)$",
+        out,
+        re.MULTILINE,
+    )
     assert json.loads((tmp_path / "verdicts.json").read_text())[-1]["verdict"] == "diverges"
 
 
@@ -131,18 +181,32 @@ def test_a_cluster_that_serves_nobody(monkeypatch, capsys, tmp_path):
     monkeypatch.setattr(Raft, "step", lambda node, message: None)
     assert run(["run", "raft", "--seconds", "1", "--json", str(tmp_path / "verdicts.json")]) == 1
     out = capsys.readouterr().out
-    assert re.search(r"^The nodes at the end:\n  n1 is a candidate in term \d+, with votes from n1: log up to 0, committed 0, applied 0\n", out)
-    assert re.search(r"^In the 10 s after the last fault, 0 of \d+ writes and 0 of \d+ reads were answered\.$", out, re.MULTILINE)
+    assert re.search(
+        r"^The nodes at the end:\n  n1 is a candidate in term \d+, with votes from n1: log up to 0, committed 0, applied 0\n",
+        out,
+    )
+    assert re.search(
+        r"^In the 10 s after the last fault, 0 of \d+ writes and 0 of \d+ reads were answered\.$",
+        out,
+        re.MULTILINE,
+    )
     assert "\nDIVERGES  impl/raft does not serve its clients (seed 0)\nnext: " in out
     (verdict,) = json.loads((tmp_path / "verdicts.json").read_text())
-    assert (verdict["verdict"], verdict["error"], verdict["operations"]["answered"]) == ("diverges", "clients are not served", 0)
+    assert (verdict["verdict"], verdict["error"], verdict["operations"]["answered"]) == (
+        "diverges",
+        "clients are not served",
+        0,
+    )
 
 
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
         (["zab"], "'zab' is not one of 'raft', 'multi-paxos', 'paxos'"),
-        (["raft", "--faults", "crash,earthquake"], "unknown kind of fault `earthquake`; write all, none, or some of crash, torn-write, "),
+        (
+            ["raft", "--faults", "crash,earthquake"],
+            "unknown kind of fault `earthquake`; write all, none, or some of crash, torn-write, ",
+        ),
         (["paxos", "--model", "kv"], "--model kv: paxos decides a single value"),
         (["paxos", "--leases"], "--leases: paxos has no leases"),
         (["multi-paxos", "--faults", "members"], "multi-paxos has fixed members"),

@@ -17,7 +17,18 @@ def real(tmp_path, monkeypatch):
 
     def real(*options):
         before = set(psutil.Process().children())
-        status = run(["run", "raft", "--seconds", "1", *options, "--real", "--json", str(tmp_path / "run.json")])
+        status = run(
+            [
+                "run",
+                "raft",
+                "--seconds",
+                "1",
+                *options,
+                "--real",
+                "--json",
+                str(tmp_path / "run.json"),
+            ]
+        )
         assert set(psutil.Process().children()) <= before
         assert len(list(tmp_path.glob("ionian-real-*"))) == (status != 0)
         return status, json.loads((tmp_path / "run.json").read_text())[0]

@@ -15,7 +15,9 @@ ROOT = Path(__file__).parents[2]
 @pytest.mark.parametrize("package", ["spec/language", "impl/raft"])
 @pytest.mark.parametrize("below", [".", "docs"])
 @pytest.mark.parametrize("command", [["list"], ["refine", "impl", "raft"], ["check", "my_raft.py"]])
-def test_another_checkout_is_not_passed_over(tmp_path, monkeypatch, capsys, package: str, below: str, command: list[str]) -> None:
+def test_another_checkout_is_not_passed_over(
+    tmp_path, monkeypatch, capsys, package: str, below: str, command: list[str]
+) -> None:
     """Whoever changes a file here would be told that all is well, for the file was never read."""
     (tmp_path / package).mkdir(parents=True)
     (tmp_path / package / "__init__.py").touch()
@@ -24,7 +26,10 @@ def test_another_checkout_is_not_passed_over(tmp_path, monkeypatch, capsys, pack
     assert run(command) == 2
     out, err = capsys.readouterr()
     assert out == ""
-    assert f"checks the files in {ROOT}, not the {package.split('/', maxsplit=1)[0]}/ of {tmp_path}; install the latter with `pip install -e " in err
+    assert (
+        f"checks the files in {ROOT}, not the {package.split('/', maxsplit=1)[0]}/ of {tmp_path}; install the latter with `pip install -e "
+        in err
+    )
 
 
 @pytest.mark.parametrize(
@@ -46,7 +51,9 @@ def test_another_checkout_is_not_passed_over(tmp_path, monkeypatch, capsys, pack
     ],
     ids=lambda v: " ".join(v) if isinstance(v, list) else "",
 )
-def test_elsewhere_the_checked_packages_are_named(tmp_path, monkeypatch, command: list[str], checked: str) -> None:
+def test_elsewhere_the_checked_packages_are_named(
+    tmp_path, monkeypatch, command: list[str], checked: str
+) -> None:
     """Only those that the command checks; none for a spec of the user's, whose path is in the command."""
     monkeypatch.chdir(tmp_path)
     assert elsewhere(command) == checked

@@ -46,7 +46,9 @@ def test_each_save_is_checked(tmp_path):
     save(base, BASE)
     save(mine, "class (")
     command = [sys.executable, "-m", "ionian", "check", "--watch", f"{mine}:Mine"]
-    with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+    with subprocess.Popen(
+        command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+    ) as process:
         # An answer that never comes fails, and does not hang.
         guard = threading.Timer(300, process.terminate)
         guard.start()
@@ -70,7 +72,13 @@ def test_each_save_is_checked(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("words", "message"), [("nowhere.py", "there is no file nowhere.py"), ("rafd", "unknown spec"), ("raft --save=x", "leave --watch out"), ("", "SPEC")]
+    ("words", "message"),
+    [
+        ("nowhere.py", "there is no file nowhere.py"),
+        ("rafd", "unknown spec"),
+        ("raft --save=x", "leave --watch out"),
+        ("", "SPEC"),
+    ],
 )
 def test_what_cannot_be_watched(words, message, capsys):
     assert run(["check", "--watch", *words.split()]) == 2

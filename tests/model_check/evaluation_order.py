@@ -11,15 +11,31 @@ from collections.abc import Callable, Iterable
 from spec.language import ir
 
 ORDERS = {
-    "undefined_first": {"a": "(self.low - 1)", "b": "(self.top + 1)", "i": "(self.start - 1)", "j": "(self.end + 1)"},
-    "leaves_first": {"a": "(self.top + 1)", "b": "(self.low - 1)", "i": "(self.end + 1)", "j": "(self.start - 1)"},
+    "undefined_first": {
+        "a": "(self.low - 1)",
+        "b": "(self.top + 1)",
+        "i": "(self.start - 1)",
+        "j": "(self.end + 1)",
+    },
+    "leaves_first": {
+        "a": "(self.top + 1)",
+        "b": "(self.low - 1)",
+        "i": "(self.end + 1)",
+        "j": "(self.start - 1)",
+    },
 }
 """What stands for the parts: heights `a` and `b`, positions `i` and `j`."""
 
 GUARDS = {
     **{f"comparison {sign}": f"{{a}} {sign} {{b}}" for sign in ("==", "!=", "<", "<=", ">", ">=")},
-    **{f"sets {sign}": f"Set({{{{{{a}}}}}}) {sign} Set({{{{{{b}}}}}})" for sign in ("==", "!=", "<=", ">=")},
-    **{f"combined sets {sign}": f"(Set({{{{{{a}}}}}}) {sign} Set({{{{{{b}}}}}})) == self.levels" for sign in "|&-"},
+    **{
+        f"sets {sign}": f"Set({{{{{{a}}}}}}) {sign} Set({{{{{{b}}}}}})"
+        for sign in ("==", "!=", "<=", ">=")
+    },
+    **{
+        f"combined sets {sign}": f"(Set({{{{{{a}}}}}}) {sign} Set({{{{{{b}}}}}})) == self.levels"
+        for sign in "|&-"
+    },
     "None before a comparison": "{a} == self.low and self.nothing < self.low",
     "None that is known": "self.nothing is None or self.nothing < {a}",
     "None after a comparison": "{b} > self.nothing or {a} == self.low",
@@ -90,7 +106,9 @@ EFFECTS = {
     "intersect": ["self.groups[{a}] &= Set({{{b}}})"],
     "insert one after the other": ["self.levels |= {{{a}, {b}}}"],
     "insert into a large set": ["self.pairs |= {{Pair({a}, {b}, self.low, self.low)}}"],
-    "splice an entry": ["self.logs[{a}] = self.logs[{a}].splice({j}, self.tape.window(self.start, self.start))"],
+    "splice an entry": [
+        "self.logs[{a}] = self.logs[{a}].splice({j}, self.tape.window(self.start, self.start))"
+    ],
     "extend an entry": ["self.logs[{a}] = self.logs[{a}].extend(self.tape.window({j}, {j}))"],
     "append to an entry": ["self.logs[{a}] = self.logs[{a}].append({b})"],
     "two names": ["x = {a}", "y = {b}"],
@@ -201,5 +219,11 @@ def protocol(names: Iterable[str], orders: Iterable[str] = tuple(ORDERS)) -> str
     for number, name in enumerate(names):
         for order in orders:
             lines = [line.format_map(ORDERS[order]) for line in CASES[name]]
-            parts += ["", "    @action", f"    def {order}_{number}(self) -> None:", f'        """Case: {name}."""', *(f"        {line}" for line in lines)]
+            parts += [
+                "",
+                "    @action",
+                f"    def {order}_{number}(self) -> None:",
+                f'        """Case: {name}."""',
+                *(f"        {line}" for line in lines),
+            ]
     return "\n".join(parts) + "\n"

@@ -2,7 +2,19 @@
 
 from __future__ import annotations
 
-from spec.language import Map, Option, Ordered, Protocol, Scope, Set, Sort, action, first, may_end, require
+from spec.language import (
+    Map,
+    Option,
+    Ordered,
+    Protocol,
+    Scope,
+    Set,
+    Sort,
+    action,
+    first,
+    may_end,
+    require,
+)
 
 
 class Node(Sort):

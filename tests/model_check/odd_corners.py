@@ -314,7 +314,10 @@ class Counting(Protocol):
     @invariant
     def bounded(self) -> bool:
         """A property has plain numbers, which do not end with the scope."""
-        return sum(self.height[c] for c in Cell) + len(self.ready) * 2 <= 12 and int(self.low) + self.high <= 6
+        return (
+            sum(self.height[c] for c in Cell) + len(self.ready) * 2 <= 12
+            and int(self.low) + self.high <= 6
+        )
 
     @witness
     def one_bid_is_two(self) -> bool:
@@ -364,7 +367,9 @@ class Queues(Protocol):
     @invariant
     def a_tail_is_shorter(self) -> bool:
         """Also of the subsets, none has more members than there are cells."""
-        return all(len(q) <= 2 for q in subsets(Cell)) and (len(self.second) == 0 or self.second.tail != self.second)
+        return all(len(q) <= 2 for q in subsets(Cell)) and (
+            len(self.second) == 0 or self.second.tail != self.second
+        )
 
 
 @record
@@ -408,12 +413,19 @@ class Vectors(Protocol):
         require(m in self.sent)
         require(m.sender != c and m.heights[m.sender] == int(self.known[c][m.sender]) + 1)
         self.known[c] = self.raised(self.known[c], m.sender)
-        self.last = Map({mode: self.last[Mode.IDLE] if mode == Mode.BUSY else self.last[Mode.BUSY] for mode in Mode})
+        self.last = Map(
+            {
+                mode: self.last[Mode.IDLE] if mode == Mode.BUSY else self.last[Mode.BUSY]
+                for mode in Mode
+            }
+        )
 
     @witness
     def all_know_the_same(self) -> bool:
         """Whole maps are compared."""
-        return all(self.known[c] == self.known[d] and self.known[c][c] == 2 for c in Cell for d in Cell)
+        return all(
+            self.known[c] == self.known[d] and self.known[c][c] == 2 for c in Cell for d in Cell
+        )
 
 
 class Painted(Protocol):
@@ -494,4 +506,7 @@ class Watched(Protocol):
     @refines(Painted)
     def picture(self) -> Painted:
         """As it stands."""
-        return Painted.state_of(painted=Set({c for c in Cell if self.paint[c]}), finished=self.height if self.done else None)
+        return Painted.state_of(
+            painted=Set({c for c in Cell if self.paint[c]}),
+            finished=self.height if self.done else None,
+        )

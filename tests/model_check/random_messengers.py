@@ -125,7 +125,18 @@ TAIL = '''
 
 def protocol(chance: random.Random) -> str:
     """The text of a protocol named Messengers."""
-    return HEAD + "".join((_action(chance, 0, ""), _action(chance, 1, ""), _action(chance, 2, "Call"), _action(chance, 3, "Reply"))) + TAIL
+    return (
+        HEAD
+        + "".join(
+            (
+                _action(chance, 0, ""),
+                _action(chance, 1, ""),
+                _action(chance, 2, "Call"),
+                _action(chance, 3, "Reply"),
+            )
+        )
+        + TAIL
+    )
 
 
 def _action(chance: random.Random, number: int, message: str) -> str:
@@ -134,7 +145,10 @@ def _action(chance: random.Random, number: int, message: str) -> str:
     head, lines = f"def act_{number}(self, n: Node) -> None:", []
     if message:
         # Receipts look at their message more often than not.
-        guards, statements = OWN_GUARDS + 2 * MESSAGE_GUARDS, OWN_STATEMENTS + 3 * MESSAGE_STATEMENTS
+        guards, statements = (
+            OWN_GUARDS + 2 * MESSAGE_GUARDS,
+            OWN_STATEMENTS + 3 * MESSAGE_STATEMENTS,
+        )
         head = f"def act_{number}(self, n: Node, m: {message}) -> None:"
         lines = [f"require(m in self.{'calls' if message == 'Call' else 'replies'})"]
         lines += ["require(m.to == n)"] if message == "Reply" and chance.random() < 0.7 else []
@@ -142,7 +156,9 @@ def _action(chance: random.Random, number: int, message: str) -> str:
     once = not message and chance.random() < 0.7
     lines += ["require(not self.spent[n])"] if once and number == 0 else []
     for guard in chance.sample(guards, chance.choice([0, 1, 1, 2])):
-        lines.append(f"require({guard}{chance.choice(['', '', f', rule={chr(34)}rule {number}{chr(34)}'])})")
+        lines.append(
+            f"require({guard}{chance.choice(['', '', f', rule={chr(34)}rule {number}{chr(34)}'])})"
+        )
     if once and number == 0:
         lines += ["self.spent[n] = True", "self.calls |= {Call(self.clock[n], n, self.office[n])}"]
     # The other action of a node's own then sends nothing.
@@ -153,13 +169,20 @@ def _action(chance: random.Random, number: int, message: str) -> str:
     return "\n".join(f"    {line}".rstrip() for line in text) + "\n"
 
 
-def _block(chance: random.Random, guards: tuple[str, ...], statements: tuple[str, ...], count: int) -> list[str]:
+def _block(
+    chance: random.Random, guards: tuple[str, ...], statements: tuple[str, ...], count: int
+) -> list[str]:
     lines: list[str] = []
     for _ in range(count):
         inner = chance.choice(statements).split("\n")
         if chance.random() < 0.3:
             other = chance.choice(statements).split("\n")
-            lines += [f"if {chance.choice(guards)}:", *(f"    {line}" for line in inner), "else:", *(f"    {line}" for line in other)]
+            lines += [
+                f"if {chance.choice(guards)}:",
+                *(f"    {line}" for line in inner),
+                "else:",
+                *(f"    {line}" for line in other),
+            ]
         else:
             lines += inner
     return lines

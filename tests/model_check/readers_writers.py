@@ -1,6 +1,18 @@
 """Readers and writers wait in one queue: the model `ReadersWriters/MC.cfg` of github.com/tlaplus/Examples."""
 
-from ionian import Position, Protocol, Scope, Seq, Set, Sort, action, infinitely_often, invariant, record, require
+from ionian import (
+    Position,
+    Protocol,
+    Scope,
+    Seq,
+    Set,
+    Sort,
+    action,
+    infinitely_often,
+    invariant,
+    record,
+    require,
+)
 
 
 class Actor(Sort):

@@ -74,18 +74,29 @@ COMMANDS = {
 
 
 @pytest.mark.parametrize("command", COMMANDS.values(), ids=COMMANDS)
-@pytest.mark.parametrize(("guard", "status"), [("self.y - 1 > self.x + 1", 2), ("self.x + 1 > self.y - 1", 0)], ids=["undefined first", "leaves first"])
-def test_every_command_gives_the_same_verdict(guard: str, status: int, command: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+@pytest.mark.parametrize(
+    ("guard", "status"),
+    [("self.y - 1 > self.x + 1", 2), ("self.x + 1 > self.y - 1", 0)],
+    ids=["undefined first", "leaves first"],
+)
+def test_every_command_gives_the_same_verdict(
+    guard: str, status: int, command: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     path = tmp_path / "silent.py"
     path.write_text(SILENT.replace("GUARD", guard), encoding="utf-8")
     assert run([*command, f"{path}:Silent"]) == status
     printed = capsys.readouterr()
-    assert ("step compare() is undefined: `require(self.y - 1 > self.x + 1)`: Level 0 has no element before it" in printed.err) == (status == 2)
+    assert (
+        "step compare() is undefined: `require(self.y - 1 > self.x + 1)`: Level 0 has no element before it"
+        in printed.err
+    ) == (status == 2)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("guard", ["self.y - 1 > self.x + 1", "self.x + 1 > self.y - 1"])
-def test_without_a_scope_neither_is_proved(guard: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_without_a_scope_neither_is_proved(
+    guard: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     """Nothing leaves an unbounded scope, so the other side has no value in both."""
     path = tmp_path / "silent.py"
     path.write_text(SILENT.replace("GUARD", guard), encoding="utf-8")
@@ -105,7 +116,12 @@ def test_every_construct(load_spec: Callable[[str], ModuleType]) -> None:
         expected = of_interpreter(protocol, state, step)
         assert folded_step(encoder, state, step) == expected, action.doc
         agree_on(given, step)
-        outcomes.add((action.name.rpartition("_")[0], expected if expected in (None, "undefined") else "enabled"))
+        outcomes.add(
+            (
+                action.name.rpartition("_")[0],
+                expected if expected in (None, "undefined") else "enabled",
+            )
+        )
     assert {("undefined_first", "undefined"), ("leaves_first", None)} <= outcomes
 
 
@@ -115,10 +131,16 @@ def without_places(node: Any, done: dict[int, Any]) -> Any:
         return tuple(without_places(part, done) for part in node)
     if isinstance(node, ir.Place):
         return ir.NOWHERE
-    if not is_dataclass(node) or isinstance(node, type) or not type(node).__module__.startswith(ir.__name__):
+    if (
+        not is_dataclass(node)
+        or isinstance(node, type)
+        or not type(node).__module__.startswith(ir.__name__)
+    ):
         return node
     if id(node) not in done:
-        done[id(node)] = replace(node, **{f.name: without_places(getattr(node, f.name), done) for f in fields(node)})
+        done[id(node)] = replace(
+            node, **{f.name: without_places(getattr(node, f.name), done) for f in fields(node)}
+        )
     return done[id(node)]
 
 
@@ -129,7 +151,14 @@ def written(protocol: Protocol) -> list[object]:
     encoder = Encoder(protocol)
     (state, *_) = protocol.initial_states()
     move = encoder.step(encoder.domains.state(state))
-    return [native.source(protocol, symmetry=False), text.split(), configuration, move.after, move.valid, move.undefined]
+    return [
+        native.source(protocol, symmetry=False),
+        text.split(),
+        configuration,
+        move.after,
+        move.valid,
+        move.undefined,
+    ]
 
 
 @pytest.mark.parametrize("cls", [Paxos, Raft])

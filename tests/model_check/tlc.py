@@ -27,7 +27,11 @@ JAR = "TLA2TOOLS_JAR"
 MANIFEST = Path(__file__).with_name("tlc_counts.json")
 _ROOT = Path(__file__).parents[2]
 _DEADLOCK = 11
-_VIOLATED = {_DEADLOCK: r"(Deadlock) reached", 12: r"Invariant (\w+) is violated", 13: r"(?:Action property|Temporal property|Temporal properties) (\w+)"}
+_VIOLATED = {
+    _DEADLOCK: r"(Deadlock) reached",
+    12: r"Invariant (\w+) is violated",
+    13: r"(?:Action property|Temporal property|Temporal properties) (\w+)",
+}
 # An invariant that reads no variable is evaluated before the search.
 _VIOLATED[151] = r"The invariant of (\w+) is equal to FALSE"
 # Where it is a step that the abstract module does not allow, TLC names the place of that module's `Spec`.
@@ -82,7 +86,13 @@ class Entry(Found):
         """The entry in the manifest: what was asked, then what was found."""
         values, unsaid = asdict(self), asdict(Entry())
         found = [f.name for f in fields(Found)]
-        return json.dumps({name: values[name] for name in sorted(values, key=found.__contains__) if values[name] != unsaid[name]})
+        return json.dumps(
+            {
+                name: values[name]
+                for name in sorted(values, key=found.__contains__)
+                if values[name] != unsaid[name]
+            }
+        )
 
 
 def _class(spec: str) -> type[Protocol]:
@@ -95,7 +105,14 @@ def entries() -> list[Entry]:
     return [Entry(**e) for e in json.loads(MANIFEST.read_text(encoding="utf-8"))["runs"]]
 
 
-def _run(protocol: Protocol, properties: bool, symmetry: bool, constraints: list[str], mapping: ir.Refinement | None, unfair: list[str]) -> tuple[int, str]:
+def _run(
+    protocol: Protocol,
+    properties: bool,
+    symmetry: bool,
+    constraints: list[str],
+    mapping: ir.Refinement | None,
+    unfair: list[str],
+) -> tuple[int, str]:
     module, configuration = export(protocol, symmetry, mapping)
     for name in unfair:
         module, count = re.subn(rf"    /\\ [^\n]*[WS]F_vars\([^\n]*\b{name}\b[^\n]*\n", "", module)
@@ -103,15 +120,33 @@ def _run(protocol: Protocol, properties: bool, symmetry: bool, constraints: list
     for name in constraints:
         configuration = configuration.replace(f"\\* CONSTRAINT {name}\n", f"CONSTRAINT {name}\n")
     if not properties:
-        configuration = "\n".join(line for line in configuration.splitlines() if not line.startswith(("INVARIANT", "PROPERTY"))) + "\n"
+        configuration = (
+            "\n".join(
+                line
+                for line in configuration.splitlines()
+                if not line.startswith(("INVARIANT", "PROPERTY"))
+            )
+            + "\n"
+        )
     name = protocol.ir.name
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, f"{name}.tla").write_text(module, encoding="utf-8")
         Path(folder, f"{name}.cfg").write_text(configuration, encoding="utf-8")
         if mapping is not None:
             abstract, _ = abstraction(protocol, mapping.name)
-            Path(folder, f"{abstract.ir.name}.tla").write_text(abstract_module(abstract), encoding="utf-8")
-        command = ["java", "-XX:+UseParallelGC", "-cp", os.environ[JAR], "tlc2.TLC", "-workers", "1", "-noGenerateSpecTE"]
+            Path(folder, f"{abstract.ir.name}.tla").write_text(
+                abstract_module(abstract), encoding="utf-8"
+            )
+        command = [
+            "java",
+            "-XX:+UseParallelGC",
+            "-cp",
+            os.environ[JAR],
+            "tlc2.TLC",
+            "-workers",
+            "1",
+            "-noGenerateSpecTE",
+        ]
         # `-deadlock` turns the check for deadlocks off.
         command += [] if properties else ["-deadlock"]
         command += ["-metadir", f"{folder}/states", "-config", f"{name}.cfg", name]
@@ -132,10 +167,14 @@ def judge(
     found = Found("holds")
     if status in _VIOLATED:
         refused = re.findall(_NO_STEP, output)
-        (violated,) = [mapping.name for _ in refused if mapping is not None] or re.findall(_VIOLATED[status], output)
+        (violated,) = [mapping.name for _ in refused if mapping is not None] or re.findall(
+            _VIOLATED[status], output
+        )
         if several := re.search(r"Temporal properties (.*) were violated", output):
             # Ionian reports the first one in the spec.
-            violated = next(p.name for p in protocol.ir.properties if p.name in re.findall(r"\w+", several[1]))
+            violated = next(
+                p.name for p in protocol.ir.properties if p.name in re.findall(r"\w+", several[1])
+            )
         found = Found(
             "violated",
             violated.lower() if status == _DEADLOCK else violated,
@@ -154,7 +193,9 @@ def judge(
         return found
     states = re.findall(r"([\d,]+) distinct states found, 0 states left", output)
     depth = re.findall(r"depth of the complete state graph search is (\d+)", output)
-    return replace(found, distinct_states=int(states[-1].replace(",", "")), depth=int(depth[-1]) - 1)
+    return replace(
+        found, distinct_states=int(states[-1].replace(",", "")), depth=int(depth[-1]) - 1
+    )
 
 
 def ask(entry: Entry) -> Found:
@@ -163,7 +204,14 @@ def ask(entry: Entry) -> Found:
     if mapping := entry.mapping():
         # `ionian refine` checks no property, so it needs less history than the export.
         protocol = without_history(protocol, unread_history(protocol.ir, mapping))
-    return judge(protocol, entry.symmetry, entry.constraints, entry.distinct_states is not None, mapping, entry.unfair)
+    return judge(
+        protocol,
+        entry.symmetry,
+        entry.constraints,
+        entry.distinct_states is not None,
+        mapping,
+        entry.unfair,
+    )
 
 
 def main(words: list[str]) -> None:

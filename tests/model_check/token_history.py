@@ -2,7 +2,24 @@
 
 from __future__ import annotations
 
-from spec.language import History, Map, Option, Ordered, Position, Protocol, Scope, Seq, Set, Sort, action, eventually, invariant, record, refines, require
+from spec.language import (
+    History,
+    Map,
+    Option,
+    Ordered,
+    Position,
+    Protocol,
+    Scope,
+    Seq,
+    Set,
+    Sort,
+    action,
+    eventually,
+    invariant,
+    record,
+    refines,
+    require,
+)
 
 
 class Node(Sort):

@@ -16,4 +16,9 @@ def violations(run: Run, mark: int) -> list[Explanation]:
         run.take(step.action, *(value for _, value in step.arguments))
         steps.append(Trace(origin, before, ((step, run.state),)))
     ends = {"invariant": [Trace(origin, run.state)], "action_property": steps}
-    return [found for p in protocol.ir.properties for end in ends.get(p.kind, ()) if (found := violation(protocol, p.name, end))]
+    return [
+        found
+        for p in protocol.ir.properties
+        for end in ends.get(p.kind, ())
+        if (found := violation(protocol, p.name, end))
+    ]

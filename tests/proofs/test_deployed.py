@@ -25,7 +25,9 @@ from spec.replicated_log import Index
 from tests.spec.deployed_play import A, B, C, D, Play, X
 
 
-@pytest.mark.parametrize(("proof", "spec"), [(DeployedRaftProof, DeployedRaft), (AnyRaftProof, AnyRaft)])
+@pytest.mark.parametrize(
+    ("proof", "spec"), [(DeployedRaftProof, DeployedRaft), (AnyRaftProof, AnyRaft)]
+)
 def test_a_proof_adds_only_history_and_lemmas(proof, spec):
     """The parser sees to it that an action of a class that is not a variant only adds history."""
     added = proof.__mro__[: -len(spec.__mro__)]
@@ -33,7 +35,9 @@ def test_a_proof_adds_only_history_and_lemmas(proof, spec):
     assert not any(cls.is_variant for cls in added)
     assert {v.kind for v in proof.ir.variables if v not in spec.ir.variables} == {"history"}
     steps = {"init", *(a.name for a in spec.ir.actions)}
-    methods = {name for cls in added for name, f in vars(cls).items() if isinstance(f, FunctionType)}
+    methods = {
+        name for cls in added for name, f in vars(cls).items() if isinstance(f, FunctionType)
+    }
     assert methods & set(dir(spec)) <= steps
     assert set(obligations_of(proof)) - untouched(proof) <= read_ledger(proof).keys()
 
@@ -69,8 +73,17 @@ def test_a_proof_without_counting_facts_covers_fixed_members_and_says_so():
     assert [a.name for a in part.ir.actions] == [a.name for a in DeployedRaft().ir.actions]
     assert left_off(part)[0].statement == "switched off: members, reads, leases"
     obligation = Obligation("become_leader", "leaders_were_elected")
-    assert Prover(part, frozenset(), Limits()).discharge(obligation, read_ledger(part)[obligation]).discharged
-    assert cross_check([part(Scope(node=1, term=1, index=1, value=1))], Claim(["log_matching"]), effort=3000).states > 10
+    assert (
+        Prover(part, frozenset(), Limits())
+        .discharge(obligation, read_ledger(part)[obligation])
+        .discharged
+    )
+    assert (
+        cross_check(
+            [part(Scope(node=1, term=1, index=1, value=1))], Claim(["log_matching"]), effort=3000
+        ).states
+        > 10
+    )
     assert provable_part(lambda: DeployedRaftProof) is DeployedRaftProof
 
 

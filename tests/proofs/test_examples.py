@@ -10,7 +10,9 @@ from proofs.paxos import PaxosProof
 from spec.language import IonianError, Protocol, lemma
 
 
-@pytest.mark.parametrize("name", [pytest.param(n, marks=pytest.mark.long if n == "raft" else ()) for n in OF_THE_PAPERS])
+@pytest.mark.parametrize(
+    "name", [pytest.param(n, marks=pytest.mark.long if n == "raft" else ()) for n in OF_THE_PAPERS]
+)
 def test_each_action_is_taken_where_all_lemmas_hold(name: str) -> None:
     protocol = shipped_proof(name)
     found = list(examples(protocol))
@@ -33,11 +35,21 @@ class Impossible(PaxosProof):
     @lemma("wrong")
     def nothing_is_true(self) -> bool:
         """Something is proposed, and nothing is."""
-        return all(m.ballot != m.ballot for m in self.accepts) and any(m.ballot == m.ballot for m in self.accepts)
+        return all(m.ballot != m.ballot for m in self.accepts) and any(
+            m.ballot == m.ballot for m in self.accepts
+        )
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("protocol", "excluded"), [(NothingProposed, "phase_2b"), (Impossible, "phase_1a, phase_1b, phase_2a, phase_2b")])
-def test_a_lemma_that_excludes_an_action_is_noticed(protocol: type[Protocol], excluded: str) -> None:
-    with pytest.raises(IonianError, match=f"no small cluster has a state in which all lemmas hold and {excluded} changes something"):
+@pytest.mark.parametrize(
+    ("protocol", "excluded"),
+    [(NothingProposed, "phase_2b"), (Impossible, "phase_1a, phase_1b, phase_2a, phase_2b")],
+)
+def test_a_lemma_that_excludes_an_action_is_noticed(
+    protocol: type[Protocol], excluded: str
+) -> None:
+    with pytest.raises(
+        IonianError,
+        match=f"no small cluster has a state in which all lemmas hold and {excluded} changes something",
+    ):
         list(examples(protocol))

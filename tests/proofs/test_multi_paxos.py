@@ -43,7 +43,9 @@ def test_the_proof_adds_only_lemmas_to_the_spec_of_the_implementation():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [0, *(pytest.param(n, marks=pytest.mark.long) for n in (1, 2, 3, 4))])
+@pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(n, marks=pytest.mark.long) for n in (1, 2, 3, 4))]
+)
 def test_all_properties_and_the_refinement_are_proved(seed, tmp_path, capsys):
     status, found = proved(tmp_path, "--seed", str(seed))
     assert (status, found["verdict"], found["not_checked"]) == (0, "proved", [])
@@ -66,7 +68,9 @@ def test_the_ledger_knows_every_obligation_and_uses_every_lemma():
 
 @pytest.mark.slow
 def test_the_lemmas_hold_and_change_no_count():
-    result = check(MultiPaxosProof(Scope(acceptor=2, ballot=2, slot=2, value=1)), engine="interpreter")
+    result = check(
+        MultiPaxosProof(Scope(acceptor=2, ballot=2, slot=2, value=1)), engine="interpreter"
+    )
     assert (result.verdict, result.distinct_states) == ("holds", 841)
 
 

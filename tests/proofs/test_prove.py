@@ -35,15 +35,24 @@ def proved(*arguments: str, tmp_path: Path, jobs: int = 1) -> tuple[int, dict]:
 
 FOR_THE_CODE = "one_promise_per_ballot"
 """No lemma needs this one, but the proof of `impl/paxos` does."""
-EXTENT = {"paxos": " and number of ballots, values and messages", "raft": ", log length, number of terms, values and messages"}
+EXTENT = {
+    "paxos": " and number of ballots, values and messages",
+    "raft": ", log length, number of terms, values and messages",
+}
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("spec", "protocol"), [("paxos", PaxosProof), ("raft", RaftProof)], ids=["paxos", "raft"])
-def test_the_shipped_proofs_go_through(spec: str, protocol: type[Protocol], tmp_path, capsys) -> None:
+@pytest.mark.parametrize(
+    ("spec", "protocol"), [("paxos", PaxosProof), ("raft", RaftProof)], ids=["paxos", "raft"]
+)
+def test_the_shipped_proofs_go_through(
+    spec: str, protocol: type[Protocol], tmp_path, capsys
+) -> None:
     status, found = proved(spec, tmp_path=tmp_path, jobs=2)
     assert (status, found["verdict"]) == (0, "proved")
-    assert [Obligation(o["action"], o["lemma"]) for o in found["obligations"]] == obligations_of(protocol)
+    assert [Obligation(o["action"], o["lemma"]) for o in found["obligations"]] == obligations_of(
+        protocol
+    )
     assert {o["result"] for o in found["obligations"]} == {"unsat"}
     assert "any two quorums" in " ".join(found["assumed"])
     out = capsys.readouterr().out
@@ -70,23 +79,45 @@ def test_a_ledger_is_a_hint_and_no_more(tmp_path) -> None:
     bad = Path("proofs/paxos.ledger.json")
     entries = json.loads(bad.read_text())["obligations"]
     (tmp_path / "copy.py").write_text(Path("proofs/paxos.py").read_text())
-    wrong = [{**e, "support": [["no_such_lemma"] if n % 2 else [] for n, _ in enumerate(e["support"], start=k)]} for k, e in enumerate(entries)]
-    (tmp_path / "copy.ledger.json").write_text(json.dumps({"protocol": "PaxosProof", "obligations": wrong}))
-    status, found = proved(f"{tmp_path / 'copy.py'}:PaxosProof", "--action", "phase_1b", tmp_path=tmp_path)
-    assert (status, found["verdict"], {o["result"] for o in found["obligations"]}) == (3, "partly_proved", {"unsat"})
+    wrong = [
+        {
+            **e,
+            "support": [
+                ["no_such_lemma"] if n % 2 else [] for n, _ in enumerate(e["support"], start=k)
+            ],
+        }
+        for k, e in enumerate(entries)
+    ]
+    (tmp_path / "copy.ledger.json").write_text(
+        json.dumps({"protocol": "PaxosProof", "obligations": wrong})
+    )
+    status, found = proved(
+        f"{tmp_path / 'copy.py'}:PaxosProof", "--action", "phase_1b", tmp_path=tmp_path
+    )
+    assert (status, found["verdict"], {o["result"] for o in found["obligations"]}) == (
+        3,
+        "partly_proved",
+        {"unsat"},
+    )
 
 
 def test_a_damaged_ledger_is_named(tmp_path, capsys) -> None:
     (tmp_path / "copy.py").write_text(Path("proofs/paxos.py").read_text())
-    (tmp_path / "copy.ledger.json").write_text('{"protocol": "PaxosProof", "obligations": [{"action"')
+    (tmp_path / "copy.ledger.json").write_text(
+        '{"protocol": "PaxosProof", "obligations": [{"action"'
+    )
     assert run(["prove", f"{tmp_path / 'copy.py'}:PaxosProof"]) == 2
     assert "copy.ledger.json is not a ledger" in capsys.readouterr().err
 
 
 def test_a_part_of_a_proof_proves_nothing_by_itself(tmp_path, capsys) -> None:
-    status, found = proved("paxos", "--lemma", "one_proposal_per_ballot", "--action", "phase_2a", tmp_path=tmp_path)
+    status, found = proved(
+        "paxos", "--lemma", "one_proposal_per_ballot", "--action", "phase_2a", tmp_path=tmp_path
+    )
     assert (status, found["verdict"]) == (3, "partly_proved")
-    assert [(o["action"], o["lemma"]) for o in found["obligations"]] == [("phase_2a", "one_proposal_per_ballot")]
+    assert [(o["action"], o["lemma"]) for o in found["obligations"]] == [
+        ("phase_2a", "one_proposal_per_ballot")
+    ]
     *_, assumed, blank, verdict, following = capsys.readouterr().out.splitlines()
     assert (assumed, blank) == ("assumed: all lemmas hold before the step", "")
     assert verdict == "PARTLY PROVED  no step of phase_2a breaks one_proposal_per_ballot"
@@ -96,7 +127,10 @@ def test_a_part_of_a_proof_proves_nothing_by_itself(tmp_path, capsys) -> None:
 
 @pytest.mark.parametrize(
     ("action", "means"),
-    [("init", "no initial state breaks a lemma"), ("implied", "every theorem follows from the lemmas, which were not checked")],
+    [
+        ("init", "no initial state breaks a lemma"),
+        ("implied", "every theorem follows from the lemmas, which were not checked"),
+    ],
 )
 def test_a_part_without_steps_says_what_it_is(action: str, means: str, capsys) -> None:
     assert run(["prove", "paxos", "--action", action, "--jobs", "1"]) == 3
@@ -107,15 +141,31 @@ def closed(found: dict) -> bool:
     """Whether the lemmas that the obligations used are proved by obligations of the same run."""
     there = {o["lemma"] for o in found["obligations"]}
     names = {p.name for p in PaxosProof.ir.properties}
-    return all(name in there for o in found["obligations"] for support in o["support"] for name in support if name in names)
+    return all(
+        name in there
+        for o in found["obligations"]
+        for support in o["support"]
+        for name in support
+        if name in names
+    )
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("without", [(), ("--without", "keep the promise")], ids=["all rules", "without a rule that it does not need"])
-def test_a_lemma_is_proved_with_the_lemmas_that_it_needs(without: tuple[str, ...], tmp_path, capsys) -> None:
+@pytest.mark.parametrize(
+    "without",
+    [(), ("--without", "keep the promise")],
+    ids=["all rules", "without a rule that it does not need"],
+)
+def test_a_lemma_is_proved_with_the_lemmas_that_it_needs(
+    without: tuple[str, ...], tmp_path, capsys
+) -> None:
     """`validity` stands alone; `agreement` needs lemmas that need others in turn."""
     status, found = proved("paxos", "--lemma", "validity", *without, tmp_path=tmp_path)
-    assert (status, found["verdict"], {o["lemma"] for o in found["obligations"]}) == (0, "proved", {"validity", "defined"})
+    assert (status, found["verdict"], {o["lemma"] for o in found["obligations"]}) == (
+        0,
+        "proved",
+        {"validity", "defined"},
+    )
     out = capsys.readouterr().out
     assert "\nproved: validity\n" in out
     assert ("PROVED  without this rule, for any" in " ".join(out.split(" "))) == bool(without)
@@ -134,10 +184,19 @@ def test_a_lemma_that_follows_from_a_false_one_is_not_proved(tmp_path, capsys) -
     status, found = proved("paxos", "--without", rule, "--lemma", "agreement", tmp_path=tmp_path)
     assert (status, found["verdict"]) == (3, "not_proved")
     results = {(o["action"], o["lemma"]): o["result"] for o in found["obligations"]}
-    assert (results["implied", "agreement"], results["phase_2a", "proposals_are_safe"]) == ("unsat", "sat")
+    assert (results["implied", "agreement"], results["phase_2a", "proposals_are_safe"]) == (
+        "unsat",
+        "sat",
+    )
     out = " ".join(capsys.readouterr().out.split())
-    assert "NOT PROVED agreement would follow from other lemmas, but proposals_are_safe is not proved (a bug only if " in out
-    assert "next, to see a run that goes wrong: ionian break paxos --rule adopt-the-value-of-the-highest-vote" in out
+    assert (
+        "NOT PROVED agreement would follow from other lemmas, but proposals_are_safe is not proved (a bug only if "
+        in out
+    )
+    assert (
+        "next, to see a run that goes wrong: ionian break paxos --rule adopt-the-value-of-the-highest-vote"
+        in out
+    )
 
 
 class NobodyVotes(PaxosProof):
@@ -153,7 +212,12 @@ class NobodyVotes(PaxosProof):
     @lemma("wrong")
     def nobody_votes_for_two(self) -> bool:
         """No acceptor votes for two values."""
-        return all(m.value == n.value for m in self.accepteds for n in self.accepteds if m.acceptor == n.acceptor)
+        return all(
+            m.value == n.value
+            for m in self.accepteds
+            for n in self.accepteds
+            if m.acceptor == n.acceptor
+        )
 
 
 def nobody_votes() -> type[Protocol]:
@@ -177,8 +241,14 @@ def test_a_false_lemma_of_a_user_proves_nothing() -> None:
             "durable-raft, multi-paxos, or path/to/file.py:ClassName",
         ),
         (["no/such.py:Thing"], "there is no file no/such.py"),
-        (["paxos", "--lemma", "agrement"], "PaxosProof has no lemma `agrement` to prove; did you mean `agreement`?"),
-        (["paxos", "--action", "phase_3"], "PaxosProof has no action `phase_3` to prove; did you mean `phase_"),
+        (
+            ["paxos", "--lemma", "agrement"],
+            "PaxosProof has no lemma `agrement` to prove; did you mean `agreement`?",
+        ),
+        (
+            ["paxos", "--action", "phase_3"],
+            "PaxosProof has no action `phase_3` to prove; did you mean `phase_",
+        ),
         (
             ["paxos", "--lemma", "agreement", "--action", "phase_1a"],
             "`agreement` follows from other lemmas, so it is not checked for phase_1a; leave out --action to check the lemmas that it needs",
@@ -202,7 +272,11 @@ def test_what_cannot_be_proved_is_named(arguments: list[str], message: str, caps
 @pytest.mark.parametrize(
     ("old", "new", "message"),
     [
-        ("order = (Ballot, Acceptor, Value)", "order = (Ballot, Value)", "`order` of PaxosProof lacks Acceptor; name every sort"),
+        (
+            "order = (Ballot, Acceptor, Value)",
+            "order = (Ballot, Value)",
+            "`order` of PaxosProof lacks Acceptor; name every sort",
+        ),
         (
             'theorems = ("agreement",',
             'theorems = ("concord",',
@@ -210,7 +284,9 @@ def test_what_cannot_be_proved_is_named(arguments: list[str], message: str, caps
         ),
     ],
 )
-def test_what_a_proof_does_not_say_is_named_with_its_place(old: str, new: str, message: str, tmp_path, capsys) -> None:
+def test_what_a_proof_does_not_say_is_named_with_its_place(
+    old: str, new: str, message: str, tmp_path, capsys
+) -> None:
     path = tmp_path / "copy.py"
     path.write_text(Path("proofs/paxos.py").read_text().replace(old, new))
     assert run(["prove", f"{path}:PaxosProof"]) == 2
@@ -219,15 +295,22 @@ def test_what_a_proof_does_not_say_is_named_with_its_place(old: str, new: str, m
     assert f"{path}:14:1: " in error
 
 
-@pytest.mark.parametrize("command", [["prove"], ["bmc", "--depth", "3"], ["induct"]], ids=lambda c: c[0])
+@pytest.mark.parametrize(
+    "command", [["prove"], ["bmc", "--depth", "3"], ["induct"]], ids=lambda c: c[0]
+)
 @pytest.mark.parametrize(
     ("lemma_says", "message"),
     [
         ("self.max_votes[a] is None", "20: unknown variable `max_votes`; did you mean `max_vote`?"),
-        ("sorted(self.accepts) == a", "20: a spec cannot call `sorted`; a set has no order; use first(...), all(...) or any(...)"),
+        (
+            "sorted(self.accepts) == a",
+            "20: a spec cannot call `sorted`; a set has no order; use first(...), all(...) or any(...)",
+        ),
     ],
 )
-def test_a_lemma_that_is_no_predicate_is_named_with_its_place(lemma_says: str, message: str, command: list[str], tmp_path, capsys) -> None:
+def test_a_lemma_that_is_no_predicate_is_named_with_its_place(
+    lemma_says: str, message: str, command: list[str], tmp_path, capsys
+) -> None:
     path, lemma_said = tmp_path / "copy.py", "self.was_cast(a, self.max_vote[a]) for a in Acceptor"
     text = Path("proofs/paxos.py").read_text()
     assert text.count(lemma_said) == 1
@@ -241,7 +324,12 @@ def test_a_lemma_that_is_no_predicate_is_named_with_its_place(lemma_says: str, m
 
 def test_stats_show_the_table_of_obligations(capsys) -> None:
     """A row for each lemma, a column for each action."""
-    assert run(["prove", "paxos", "--action", "phase_2a", "--action", "init", "--jobs", "1", "--stats"]) == 3
+    assert (
+        run(
+            ["prove", "paxos", "--action", "phase_2a", "--action", "init", "--jobs", "1", "--stats"]
+        )
+        == 3
+    )
     out = capsys.readouterr().out
     assert re.search(r"^validity +·  ·$", out, flags=re.MULTILINE)
     assert "actions: 1 init, 2 phase_2a\n" in out
@@ -252,7 +340,9 @@ def test_stats_show_the_table_of_obligations(capsys) -> None:
 
 def test_a_solver_that_dies_costs_its_obligation_only(tmp_path, capsys) -> None:
     """With almost no memory no obligation can be discharged, and none is claimed."""
-    status, found = proved("voting", "--action", "implied", "--max-memory", "4MB", tmp_path=tmp_path)
+    status, found = proved(
+        "voting", "--action", "implied", "--max-memory", "4MB", tmp_path=tmp_path
+    )
     assert (status, found["verdict"]) == (3, "inconclusive")
     assert any("memory" in o["reason"] for o in found["obligations"] if o["result"] == "unknown")
 
@@ -287,12 +377,22 @@ def test_every_rule_is_taken_away_below() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("rule", [r if a == "phase_2b" else pytest.param(r, marks=pytest.mark.long) for r, a in PAXOS_RULES.items()])
+@pytest.mark.parametrize(
+    "rule",
+    [
+        r if a == "phase_2b" else pytest.param(r, marks=pytest.mark.long)
+        for r, a in PAXOS_RULES.items()
+    ],
+)
 def test_paxos_is_not_proved_without_a_rule(rule: str, tmp_path, capsys) -> None:
     """Red, with a step of the action that the rule governs."""
     status, found = proved("paxos", "--without", rule, "--timeout", "2", tmp_path=tmp_path)
     assert (status, found["verdict"]) == (3, "not_proved")
-    steps = {(o["action"], *(s["action"] for s in cti["steps"])) for o in found["obligations"] if (cti := o.get("counterexample_to_induction"))}
+    steps = {
+        (o["action"], *(s["action"] for s in cti["steps"]))
+        for o in found["obligations"]
+        if (cti := o.get("counterexample_to_induction"))
+    }
     assert steps == {(PAXOS_RULES[rule], PAXOS_RULES[rule])}
     assert f"open: {PAXOS_RULES[rule]} does not preserve " in capsys.readouterr().out
 
@@ -302,8 +402,16 @@ THREE_SERVERS = ("clamp the leader's commit index", "candidate's log must be up 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("rule", "obligation"), [pytest.param(r, o, marks=pytest.mark.long if r in THREE_SERVERS else ()) for r, o in RAFT_RULES.items()])
-def test_a_small_cluster_shows_the_step_without_a_rule_of_raft(rule: str, obligation: tuple[str, str]) -> None:
+@pytest.mark.parametrize(
+    ("rule", "obligation"),
+    [
+        pytest.param(r, o, marks=pytest.mark.long if r in THREE_SERVERS else ())
+        for r, o in RAFT_RULES.items()
+    ],
+)
+def test_a_small_cluster_shows_the_step_without_a_rule_of_raft(
+    rule: str, obligation: tuple[str, str]
+) -> None:
     """All lemmas hold before it, and the obligation's lemma not after it; CPython says so as well."""
     removed = frozenset({RaftProof.rule_named(rule)})
     found = SmallClusters(RaftProof, removed).find(Obligation(*obligation), 60.0)
@@ -315,18 +423,30 @@ def test_a_small_cluster_shows_the_step_without_a_rule_of_raft(rule: str, obliga
     before, after = cti.states
     assert cluster.step(before, cti.steps[0]) == after
     assert all(cluster.holds(p, before) for p in RaftProof.ir.of_kind("invariant"))
-    assert RaftProof(Scope(**found.sizes)).attempt(before, cti.steps[0]) != after, "with the rule in force there is no such step"
+    assert RaftProof(Scope(**found.sizes)).attempt(before, cti.steps[0]) != after, (
+        "with the rule in force there is no such step"
+    )
 
 
 QUICK_RULE = "leader needs a majority of votes"
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("rule", "obligation"), [pytest.param(r, o, marks=() if r == QUICK_RULE else pytest.mark.long) for r, o in RAFT_RULES.items()])
-def test_raft_is_not_proved_without_a_rule(rule: str, obligation: tuple[str, str], tmp_path, capsys) -> None:
+@pytest.mark.parametrize(
+    ("rule", "obligation"),
+    [
+        pytest.param(r, o, marks=() if r == QUICK_RULE else pytest.mark.long)
+        for r, o in RAFT_RULES.items()
+    ],
+)
+def test_raft_is_not_proved_without_a_rule(
+    rule: str, obligation: tuple[str, str], tmp_path, capsys
+) -> None:
     """Red, with the step in the report."""
     action, name = obligation
-    status, found = proved("raft", "--without", rule, "--action", action, "--lemma", name, tmp_path=tmp_path)
+    status, found = proved(
+        "raft", "--without", rule, "--action", action, "--lemma", name, tmp_path=tmp_path
+    )
     assert (status, found["verdict"]) == (3, "not_proved")
     out = capsys.readouterr().out
     assert f"open: {action} does not preserve {name}" in out
@@ -337,7 +457,10 @@ def test_raft_is_not_proved_without_a_rule(rule: str, obligation: tuple[str, str
 def test_what_served_before_is_tried_where_there_are_other_paths() -> None:
     """Without the rule an action has more paths; this lemma needs no rule there, but what the ledger names for it."""
     obligation = Obligation("handle_request_vote", "choosable_is_in_candidates")
-    prover, hint = Prover(RaftProof, frozenset({"ignore-stale-term-messages"}), Limits()), read_ledger(RaftProof)[obligation]
+    prover, hint = (
+        Prover(RaftProof, frozenset({"ignore-stale-term-messages"}), Limits()),
+        read_ledger(RaftProof)[obligation],
+    )
     found = prover.discharge(obligation, hint)
     assert found.discharged
     assert len(found.support) != len(hint.support)
@@ -350,20 +473,34 @@ def test_only_actions_that_a_rule_governs_fail_without_it(rule: str, tmp_path) -
     failing = {o["action"] for o in found["obligations"] if o["result"] != "unsat"}
     assert (status, found["verdict"]) == (3, "not_proved")
     assert RAFT_RULES[rule][0] in failing
-    assert failing <= {a.name for a in RaftProof.ir.actions if any(getattr(n, "rule", None) == RaftProof.rule_named(rule) for n in ir.walk_all(a.body))}
+    assert failing <= {
+        a.name
+        for a in RaftProof.ir.actions
+        if any(getattr(n, "rule", None) == RaftProof.rule_named(rule) for n in ir.walk_all(a.body))
+    }
 
 
 # --- Not vacuous: what is assumed can be true
 
 
-CAN_BE_TAKEN = {PaxosProof: Scope(acceptor=2, ballot=2, value=2), RaftProof: Scope(node=3, term=2, index=2, value=1)}
+CAN_BE_TAKEN = {
+    PaxosProof: Scope(acceptor=2, ballot=2, value=2),
+    RaftProof: Scope(node=3, term=2, index=2, value=1),
+}
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("protocol", CAN_BE_TAKEN)
 def test_every_action_can_be_taken_where_all_lemmas_hold(protocol: type[Protocol]) -> None:
     """In a run: each action is enabled in a state that satisfies every lemma."""
-    result = simulate(protocol(CAN_BE_TAKEN[protocol]), seed=6, walks=60, steps=40, engine="interpreter", uniform=True)
+    result = simulate(
+        protocol(CAN_BE_TAKEN[protocol]),
+        seed=6,
+        walks=60,
+        steps=40,
+        engine="interpreter",
+        uniform=True,
+    )
     assert result.verdict == "no violation found", "the lemmas hold all along"
     assert all(coverage.enabled for coverage in result.coverage.values())
 
@@ -374,7 +511,10 @@ def test_no_action_is_excluded_by_the_lemmas(protocol: type[Protocol]) -> None:
     prover = Prover(protocol, frozenset(), Limits())
     everything = (*prover.encoding.lemmas, *prover.encoding.theorems)
     for action in protocol.ir.actions:
-        answers = (prover.check(Query(tuple(path.facts), z3.BoolVal(True)), everything, 1.0) for path in prover.encoding.paths(action.name)[0])
+        answers = (
+            prover.check(Query(tuple(path.facts), z3.BoolVal(True)), everything, 1.0)
+            for path in prover.encoding.paths(action.name)[0]
+        )
         assert any(answer != z3.unsat for answer in answers), action.name
 
 
@@ -390,7 +530,10 @@ class NothingProposed(PaxosProof):
 def test_a_lemma_that_excludes_an_action_is_noticed() -> None:
     prover = Prover(NothingProposed, frozenset(), Limits())
     (path,), _ = prover.encoding.paths("phase_2b")
-    assert prover.check(Query(tuple(path.facts), z3.BoolVal(True)), ("nothing_is_proposed",), 5.0) == z3.unsat
+    assert (
+        prover.check(Query(tuple(path.facts), z3.BoolVal(True)), ("nothing_is_proposed",), 5.0)
+        == z3.unsat
+    )
 
 
 # --- Not vacuous: each lemma is needed
@@ -398,7 +541,9 @@ def test_a_lemma_that_excludes_an_action_is_noticed() -> None:
 
 @pytest.mark.parametrize("protocol", [PaxosProof, RaftProof])
 def test_every_lemma_is_a_property_or_is_used(protocol: type[Protocol]) -> None:
-    assert redundant(protocol, read_ledger(protocol)) == ([FOR_THE_CODE] if protocol is PaxosProof else [])
+    assert redundant(protocol, read_ledger(protocol)) == (
+        [FOR_THE_CODE] if protocol is PaxosProof else []
+    )
     assert FOR_THE_CODE in OF_KNOWN_MESSAGES
 
 
@@ -409,16 +554,32 @@ SPARE = {"leaders_within_terms"}
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("protocol", "name"),
-    [(p, found.name) for p in (PaxosProof, RaftProof) for found in p.ir.of_kind("invariant") if found.topic and found.name not in p.theorems],
+    [
+        (p, found.name)
+        for p in (PaxosProof, RaftProof)
+        for found in p.ir.of_kind("invariant")
+        if found.topic and found.name not in p.theorems
+    ],
 )
-def test_without_a_lemma_an_obligation_is_open(protocol: type[Protocol], name: str, monkeypatch) -> None:
+def test_without_a_lemma_an_obligation_is_open(
+    protocol: type[Protocol], name: str, monkeypatch
+) -> None:
     """Only an obligation that used it can fail without it, so these are tried: one of them does."""
     hints = read_ledger(protocol)
-    monkeypatch.setattr(protocol, "ir", replace(protocol.ir, properties=tuple(p for p in protocol.ir.properties if p.name != name)))
+    monkeypatch.setattr(
+        protocol,
+        "ir",
+        replace(protocol.ir, properties=tuple(p for p in protocol.ir.properties if p.name != name)),
+    )
     prover = Prover(protocol, frozenset(), Limits(timeout=4.0))
-    assert any(not prover.discharge(o, hints[o]).discharged for o in users_of(name, hints)) == (name not in SPARE)
+    assert any(not prover.discharge(o, hints[o]).discharged for o in users_of(name, hints)) == (
+        name not in SPARE
+    )
 
 
 def test_a_lemma_that_nothing_uses_is_redundant() -> None:
-    hints = {o: replace(h, support=tuple(tuple(n for n in s if n != "promises_bind") for s in h.support)) for o, h in read_ledger(PaxosProof).items()}
+    hints = {
+        o: replace(h, support=tuple(tuple(n for n in s if n != "promises_bind") for s in h.support))
+        for o, h in read_ledger(PaxosProof).items()
+    }
     assert redundant(PaxosProof, hints) == ["promises_bind", FOR_THE_CODE]

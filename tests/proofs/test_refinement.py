@@ -21,7 +21,11 @@ from spec.language import Map, Protocol, Scope, Set, SpecError, refines
 from spec.voting import Acceptor, Vote, Voting
 
 SUPPORTS: dict[Obligation, tuple[str, ...]] = {
-    Obligation("phase_2b", "voting"): ("proposals_rest_on_a_quorum", "validity", "one_proposal_per_ballot"),
+    Obligation("phase_2b", "voting"): (
+        "proposals_rest_on_a_quorum",
+        "validity",
+        "one_proposal_per_ballot",
+    ),
     Obligation("phase_2a", "proposals_rest_on_a_quorum"): (
         "promises_bind",
         "promises_report_votes",
@@ -34,18 +38,29 @@ SUPPORTS: dict[Obligation, tuple[str, ...]] = {
 """The lemmas that an obligation rests on; the others rest on none."""
 
 
-def results(protocol: type[Protocol], name: str, without: frozenset[str] = frozenset(), leave_out: str = "", seconds: float = 8) -> dict[str, bool]:
+def results(
+    protocol: type[Protocol],
+    name: str,
+    without: frozenset[str] = frozenset(),
+    leave_out: str = "",
+    seconds: float = 8,
+) -> dict[str, bool]:
     """For each action, whether its obligation for a mapping (or lemma) is discharged."""
     encoding = Encoding(protocol, without)
     found = {}
     for action in (INITIATION, *(a.name for a in encoding.ir.actions)):
         obligation = Obligation(action, name)
         known = [lemma for lemma in SUPPORTS.get(obligation, ()) if lemma != leave_out]
-        found[action] = all(refuted(encoding, [*query.facts, query.goal], known, seconds) for query in encoding.queries(obligation))
+        found[action] = all(
+            refuted(encoding, [*query.facts, query.goal], known, seconds)
+            for query in encoding.queries(obligation)
+        )
     return found
 
 
-def refuted(encoding: Encoding, formulas: list[z3.BoolRef], known: list[str], seconds: float) -> bool:
+def refuted(
+    encoding: Encoding, formulas: list[z3.BoolRef], known: list[str], seconds: float
+) -> bool:
     solver = z3.Solver()
     solver.set("timeout", int(1000 * seconds))
     solver.add(*encoding.axioms, *formulas, *(encoding.hypothesis(lemma) for lemma in known))
@@ -58,7 +73,9 @@ def refuted(encoding: Encoding, formulas: list[z3.BoolRef], known: list[str], se
     [(PaxosProof, "voting"), (VotingProof, "consensus"), (RaftProof, "replicated_log")],
     ids=["paxos refines voting", "voting refines consensus", "raft refines the replicated log"],
 )
-def test_every_step_is_a_step_of_the_abstract_protocol_or_none(protocol: type[Protocol], mapping: str) -> None:
+def test_every_step_is_a_step_of_the_abstract_protocol_or_none(
+    protocol: type[Protocol], mapping: str
+) -> None:
     found = results(protocol, mapping)
     assert set(found) == {INITIATION, *(a.name for a in protocol.ir.actions)}
     assert [action for action, proved in found.items() if not proved] == []
@@ -66,14 +83,25 @@ def test_every_step_is_a_step_of_the_abstract_protocol_or_none(protocol: type[Pr
 
 def test_refinements_stand_among_the_obligations() -> None:
     listed = Encoding(PaxosProof).obligations
-    assert [o.action for o in listed if o.lemma == "voting"] == [INITIATION, "phase_1a", "phase_1b", "phase_2a", "phase_2b"]
+    assert [o.action for o in listed if o.lemma == "voting"] == [
+        INITIATION,
+        "phase_1a",
+        "phase_1b",
+        "phase_2a",
+        "phase_2b",
+    ]
 
 
 # --- The lemmas that the refinements rest on
 
 
 @pytest.mark.parametrize(
-    "protocol", [PaxosProof(Scope(acceptor=3, ballot=2, value=2)), VotingProof(Scope(acceptor=3, ballot=2, value=2))], ids=["paxos", "voting"]
+    "protocol",
+    [
+        PaxosProof(Scope(acceptor=3, ballot=2, value=2)),
+        VotingProof(Scope(acceptor=3, ballot=2, value=2)),
+    ],
+    ids=["paxos", "voting"],
 )
 def test_the_lemmas_hold_in_all_reachable_states_of_a_small_scope(protocol: Protocol) -> None:
     assert check(protocol, engine="interpreter", symmetry=True).verdict == "holds"
@@ -81,7 +109,12 @@ def test_the_lemmas_hold_in_all_reachable_states_of_a_small_scope(protocol: Prot
 
 def test_a_leader_that_adopts_no_vote_proposes_what_no_quorum_shows_to_be_safe() -> None:
     assert results(PaxosProof, "proposals_rest_on_a_quorum")["phase_2a"]
-    assert not results(PaxosProof, "proposals_rest_on_a_quorum", frozenset({"adopt-the-value-of-the-highest-vote"}), seconds=2)["phase_2a"]
+    assert not results(
+        PaxosProof,
+        "proposals_rest_on_a_quorum",
+        frozenset({"adopt-the-value-of-the-highest-vote"}),
+        seconds=2,
+    )["phase_2a"]
 
 
 # --- What makes a refinement fail
@@ -95,7 +128,9 @@ def test_a_leader_that_adopts_no_vote_proposes_what_no_quorum_shows_to_be_safe()
         (VotingProof, "consensus", "vote-only-where-it-is-safe", "vote_for"),
     ],
 )
-def test_without_a_rule_its_action_is_no_step(protocol: type[Protocol], mapping: str, rule: str, action: str) -> None:
+def test_without_a_rule_its_action_is_no_step(
+    protocol: type[Protocol], mapping: str, rule: str, action: str
+) -> None:
     found = results(protocol, mapping, frozenset({rule}), seconds=2)
     assert [a for a, proved in found.items() if not proved] == [action]
 
@@ -109,7 +144,9 @@ def test_without_a_rule_its_action_is_no_step(protocol: type[Protocol], mapping:
         (RaftProof, "replicated_log", "log_terms_ordered", "advance_commit"),
     ],
 )
-def test_without_its_lemma_an_action_is_no_step(protocol: type[Protocol], mapping: str, lemma: str, action: str) -> None:
+def test_without_its_lemma_an_action_is_no_step(
+    protocol: type[Protocol], mapping: str, lemma: str, action: str
+) -> None:
     found = results(protocol, mapping, leave_out=lemma, seconds=2)
     assert [a for a, proved in found.items() if not proved] == [action]
 
@@ -132,7 +169,10 @@ class ProposedIsVoted(PaxosProof):
     @refines(Voting)
     def voting(self) -> Voting:
         """Votes as soon as there is something to vote for."""
-        return Voting.state_of(votes=Set({Vote(a, m.ballot, m.value) for m in self.accepts for a in Acceptor}), max_bal=self.max_bal)
+        return Voting.state_of(
+            votes=Set({Vote(a, m.ballot, m.value) for m in self.accepts for a in Acceptor}),
+            max_bal=self.max_bal,
+        )
 
 
 class VotedIsChosen(VotingProof):
@@ -150,7 +190,9 @@ class NotVotedIsChosen(VotingProof):
     @refines(Consensus)
     def consensus(self) -> Consensus:
         """Values not voted for."""
-        return Consensus.state_of(chosen=Set({v for v in Value if all(w.value != v for w in self.votes)}))
+        return Consensus.state_of(
+            chosen=Set({v for v in Value if all(w.value != v for w in self.votes)})
+        )
 
 
 WRONG = [
@@ -163,7 +205,9 @@ WRONG = [
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "mapping", "action"), WRONG)
-def test_a_wrong_mapping_is_no_refinement(protocol: type[Protocol], mapping: str, action: str) -> None:
+def test_a_wrong_mapping_is_no_refinement(
+    protocol: type[Protocol], mapping: str, action: str
+) -> None:
     assert not results(protocol, mapping, seconds=2)[action]
 
 
@@ -183,21 +227,45 @@ def test_a_small_cluster_shows_the_step_that_the_abstract_protocol_does_not_have
     removed = frozenset(protocol.rule_named(rule) for rule in without)
     found = SmallClusters(protocol, removed).find(Obligation(action, mapping), 60.0)
     assert found is not None
-    cti, cluster = found.counterexample(protocol, removed), protocol(Scope(**found.sizes), without=without)
+    cti, cluster = (
+        found.counterexample(protocol, removed),
+        protocol(Scope(**found.sizes), without=without),
+    )
     judge = RefinementMapping(cluster, mapping)
     assert [s.action for s in cti.steps] == [a for a in [action] if a != INITIATION]
     assert cti.images == tuple(judge.image(s) for s in cti.states)
     if cti.steps:
         assert all(cluster.holds(p, cti.states[0]) for p in protocol.ir.of_kind("invariant"))
         assert cluster.step(cti.states[0], cti.steps[0]) == cti.states[1]
-        assert cti.images[1] not in {cti.images[0], *(after for _, after in judge.abstract.successors(cti.images[0]))}
+        assert cti.images[1] not in {
+            cti.images[0],
+            *(after for _, after in judge.abstract.successors(cti.images[0])),
+        }
     else:
         assert cti.images[0] not in judge.abstract.initial_states()
 
 
-def test_the_command_shows_what_becomes_of_the_abstract_state(tmp_path, capsys, monkeypatch) -> None:
+def test_the_command_shows_what_becomes_of_the_abstract_state(
+    tmp_path, capsys, monkeypatch
+) -> None:
     monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
-    assert run(["prove", "paxos", "--lemma", "voting", "--action", "phase_2b", "--without", "keep the promise", "--jobs", "1"]) == 3
+    assert (
+        run(
+            [
+                "prove",
+                "paxos",
+                "--lemma",
+                "voting",
+                "--action",
+                "phase_2b",
+                "--without",
+                "keep the promise",
+                "--jobs",
+                "1",
+            ]
+        )
+        == 3
+    )
     out = capsys.readouterr().out
     assert "phase_2b" in out
     assert "open: phase_2b takes a step that Voting does not have\n" in out
@@ -235,7 +303,9 @@ class Idle(Protocol):
 """
 
 
-def test_a_mapping_to_a_protocol_with_other_sorts_is_refused(load_spec: Callable[[str], ModuleType]) -> None:
+def test_a_mapping_to_a_protocol_with_other_sorts_is_refused(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
     protocol = load_spec(WITHOUT_VALUES).Idle
     with pytest.raises(SpecError, match="Idle must also use the sorts of Consensus: Value"):
         Encoding(protocol)

@@ -30,7 +30,9 @@ def test_paxos_read_back():
     """Every query of Paxos is a complete script that Z3 finds unsatisfiable."""
     prover, known = Prover(PaxosProof, frozenset(), Limits()), supports(PaxosProof)
     for obligation in prover.encoding.obligations:
-        for query, support in zip(prover.encoding.queries(obligation), known[obligation], strict=True):
+        for query, support in zip(
+            prover.encoding.queries(obligation), known[obligation], strict=True
+        ):
             assert read_back(script(prover, query, support)) == z3.unsat
 
 
@@ -39,7 +41,9 @@ def test_raft_read_back():
     prover, known = Prover(RaftProof, frozenset(), Limits()), supports(RaftProof)
     obligations = [o for o in prover.encoding.obligations if o.action == "client_request"]
     for obligation in obligations:
-        for query, support in zip(prover.encoding.queries(obligation), known[obligation], strict=True):
+        for query, support in zip(
+            prover.encoding.queries(obligation), known[obligation], strict=True
+        ):
             assert read_back(script(prover, query, support)) == z3.unsat
 
 
@@ -53,15 +57,25 @@ def test_a_support_that_does_not_suffice_is_not_refuted():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("protocol", [VotingProof, PaxosProof, pytest.param(RaftProof, marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "protocol", [VotingProof, PaxosProof, pytest.param(RaftProof, marks=pytest.mark.long)]
+)
 def test_the_second_solver_confirms(protocol):
     """cvc5 refutes every query, too."""
-    pytest.importorskip("cvc5", reason="cvc5, an optional extra, is not installed: pip install -e '.[second-solver]'")
-    assert {(o.obligation, o.path): o.answer for o in opinions(protocol) if o.answer != "unsat"} == {}
+    pytest.importorskip(
+        "cvc5",
+        reason="cvc5, an optional extra, is not installed: pip install -e '.[second-solver]'",
+    )
+    assert {
+        (o.obligation, o.path): o.answer for o in opinions(protocol) if o.answer != "unsat"
+    } == {}
 
 
 def test_the_second_solver_finds_a_model_where_lemmas_are_missing():
-    pytest.importorskip("cvc5", reason="cvc5, an optional extra, is not installed: pip install -e '.[second-solver]'")
+    pytest.importorskip(
+        "cvc5",
+        reason="cvc5, an optional extra, is not installed: pip install -e '.[second-solver]'",
+    )
     prover = Prover(PaxosProof, frozenset(), Limits())
     obligation = Obligation("phase_2b", "votes_bind")
     (query,) = prover.encoding.queries(obligation)
@@ -69,7 +83,9 @@ def test_the_second_solver_finds_a_model_where_lemmas_are_missing():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("options", "folder", "proofs"), [([], "", 4), (["--deployed"], "deployed", 1)])
+@pytest.mark.parametrize(
+    ("options", "folder", "proofs"), [([], "", 4), (["--deployed"], "deployed", 1)]
+)
 def test_the_command_writes_its_page(options, folder, proofs, tmp_path, monkeypatch):
     """With two queries of each proof."""
     pytest.importorskip("cvc5", reason="needs pip install -e '.[second-solver]'")
@@ -80,5 +96,8 @@ def test_the_command_writes_its_page(options, folder, proofs, tmp_path, monkeypa
     second_solver.main(options, standalone_mode=False)
     written = (tmp_path / folder / stored.name).read_text()
     assert written.count("Proof | 2 | 2 | 0 | 0 |") == proofs
-    words = [re.sub(r"cvc5 [\d.]+", "", page).partition("|---")[0] for page in (written, stored.read_text())]
+    words = [
+        re.sub(r"cvc5 [\d.]+", "", page).partition("|---")[0]
+        for page in (written, stored.read_text())
+    ]
     assert words[0] == words[1]

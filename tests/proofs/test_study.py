@@ -88,14 +88,19 @@ def known_names(protocol: ir.ProtocolIR) -> Iterator[str]:
         yield variable.name
     for definition in (*protocol.actions, *protocol.properties):
         yield definition.name
-    for item in ir.walk_all((*(a.body for a in protocol.actions), *(p.body for p in protocol.properties))):
+    for item in ir.walk_all(
+        (*(a.body for a in protocol.actions), *(p.body for p in protocol.properties))
+    ):
         if isinstance(item, ir.Call):
             yield item.helper.name
         if isinstance(item, ir.Field):
             yield item.name
 
 
-KNOWN = {name for protocol in PROOFS.values() for name in known_names(protocol.ir)} | {"is_quorum", "leader_commit"}
+KNOWN = {name for protocol in PROOFS.values() for name in known_names(protocol.ir)} | {
+    "is_quorum",
+    "leader_commit",
+}
 
 
 @cache
@@ -103,12 +108,17 @@ def needs_of(name):
     return Needs(shipped_proof(name))
 
 
-@pytest.mark.parametrize("name", [pytest.param(n, marks=() if n in ("voting", "paxos") else pytest.mark.slow) for n in SHIPPED])
+@pytest.mark.parametrize(
+    "name",
+    [pytest.param(n, marks=() if n in ("voting", "paxos") else pytest.mark.slow) for n in SHIPPED],
+)
 def test_a_page_is_up_to_date_and_has_every_lemma_once(name: str) -> None:
     text = page_of(name).read_text(encoding="utf-8")
     is_current = page(name) == text
     assert is_current, "run: python -m proofs.study"
-    assert sorted(re.findall(r"^### `(\w+)`$", text, flags=re.MULTILINE)) == sorted(needs_of(name).stated)
+    assert sorted(re.findall(r"^### `(\w+)`$", text, flags=re.MULTILINE)) == sorted(
+        needs_of(name).stated
+    )
     assert f"]({name}.md)" in TEXT
 
 
@@ -116,7 +126,9 @@ def test_the_picture_is_up_to_date_and_its_boxes_lead_to_the_lemmas() -> None:
     text = PICTURE.read_text(encoding="utf-8")
     is_current = picture() == text
     assert is_current, "run: python -m proofs.study"
-    links = {a.get("href") for a in ElementTree.fromstring(text).iter("{http://www.w3.org/2000/svg}a")}
+    links = {
+        a.get("href") for a in ElementTree.fromstring(text).iter("{http://www.w3.org/2000/svg}a")
+    }
     assert links == {f"raft.md#{name}" for name in needs_of("raft").stated}
     assert "](raft.svg)" in TEXT
 
@@ -126,11 +138,16 @@ def steps_of(heading):
     name, _ = ARGUMENTS[heading]
     section = TEXT.split(f"\n## {heading}\n")[1].split("\n## ")[0]
     for step in re.split(r"^\d\. ", section, flags=re.MULTILINE)[1:]:
-        yield re.findall(rf"\[`(\w+)`\]\({name}\.md#\1\)", step), re.findall(rf'\["([^"]+)"\]\({name}-rules\.md#', step)
+        yield (
+            re.findall(rf"\[`(\w+)`\]\({name}\.md#\1\)", step),
+            re.findall(rf'\["([^"]+)"\]\({name}-rules\.md#', step),
+        )
 
 
 @pytest.mark.parametrize("heading", ARGUMENTS)
-def test_each_step_links_lemmas_of_its_property_and_a_rule_without_which_one_breaks(heading: str) -> None:
+def test_each_step_links_lemmas_of_its_property_and_a_rule_without_which_one_breaks(
+    heading: str,
+) -> None:
     name, goal = ARGUMENTS[heading]
     needs = needs_of(name)
     below = {goal, *nx.descendants(proof_graph(needs.protocol, supports(needs.protocol)), goal)}
@@ -156,9 +173,13 @@ def test_a_link_leads_to_what_its_text_names() -> None:
         assert target == anchor(text)
 
 
-def test_the_shown_answer_of_why(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_shown_answer_of_why(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("COLUMNS", "80")
-    ((command, shown),) = re.findall(r"^\$ ionian (prove \w+ --why \w+)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE)
+    ((command, shown),) = re.findall(
+        r"^\$ ionian (prove \w+ --why \w+)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE
+    )
     assert run(command.split()) == 0
     printed = capsys.readouterr().out.splitlines()
     assert [line for line in shown.splitlines() if line != "..." and line not in printed] == []
@@ -174,37 +195,59 @@ def test_every_lemma_says_what_it_is_needed_for() -> None:
                 assert len(rest.strip()) > 40, prop.name
 
 
-@pytest.mark.parametrize("words", [TEXT, *(p.doc for protocol in PROOFS.values() for p in protocol.ir.properties if p.topic)], ids=lambda w: w[:20])
+@pytest.mark.parametrize(
+    "words",
+    [TEXT, *(p.doc for protocol in PROOFS.values() for p in protocol.ir.properties if p.topic)],
+    ids=lambda w: w[:20],
+)
 def test_prose_names_what_there_is(words: str) -> None:
     mentioned = set(re.findall(r"`([a-z]\w+_\w+)[`\[.]", words))
     assert mentioned <= KNOWN
 
 
 def test_a_formula_is_the_method_s_body() -> None:
-    assert formula(PROOFS["raft"], "log_matching").startswith("return all(\n    self.log[n][j] == self.log[p][j]\n")
+    assert formula(PROOFS["raft"], "log_matching").startswith(
+        "return all(\n    self.log[n][j] == self.log[p][j]\n"
+    )
 
 
-@pytest.mark.parametrize(("name", "says"), [(p.name, p.doc.partition("\n")[0]) for protocol in PROOFS.values() for p in protocol.ir.properties if p.topic])
+@pytest.mark.parametrize(
+    ("name", "says"),
+    [
+        (p.name, p.doc.partition("\n")[0])
+        for protocol in PROOFS.values()
+        for p in protocol.ir.properties
+        if p.topic
+    ],
+)
 def test_a_lemma_s_sentence_can_be_read_alone(name: str, says: str) -> None:
     """It does not begin with a word that points to another lemma."""
     assert not re.match(r"(Hence|So|It|Its|They|This|That|The same|\.\.\.)\b", says), name
     assert re.fullmatch(r"[A-Z`].*[a-z`]\.", says), name
 
 
-EXERCISES = re.findall(r"^\$ ionian (prove raft --without [^\n]*)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE)
+EXERCISES = re.findall(
+    r"^\$ ionian (prove raft --without [^\n]*)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE
+)
 
 
 def test_there_are_three_exercises_with_folded_answers() -> None:
     part = TEXT.split("\n## Three exercises\n")[1]
-    assert [re.findall(r"^\$ ionian (.*)$", answer, flags=re.MULTILINE) for answer in re.findall(r"<details>.*?</details>", part, flags=re.DOTALL)] == [
-        [command] for command, _ in EXERCISES
-    ]
+    assert [
+        re.findall(r"^\$ ionian (.*)$", answer, flags=re.MULTILINE)
+        for answer in re.findall(r"<details>.*?</details>", part, flags=re.DOTALL)
+    ] == [[command] for command, _ in EXERCISES]
     assert len(EXERCISES) == 3
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("command", "shown"), [EXERCISES[0], *(pytest.param(*e, marks=pytest.mark.long) for e in EXERCISES[1:])])
-def test_the_answer_to_an_exercise_is_what_the_command_finds(command: str, shown: str, capsys: pytest.CaptureFixture[str]) -> None:
+@pytest.mark.parametrize(
+    ("command", "shown"),
+    [EXERCISES[0], *(pytest.param(*e, marks=pytest.mark.long) for e in EXERCISES[1:])],
+)
+def test_the_answer_to_an_exercise_is_what_the_command_finds(
+    command: str, shown: str, capsys: pytest.CaptureFixture[str]
+) -> None:
     (answer,) = (line for line in shown.splitlines() if line != "...")
     assert answer.startswith("open: ")
     assert run([*shlex.split(command), "--jobs", "1"]) == 3
@@ -219,18 +262,27 @@ def story() -> Iterator[tuple[str, ...]]:
 
 def test_the_story_of_figure_8_can_happen_without_the_rule() -> None:
     """The spec takes the steps of each moment. After the third, the entry a (v1) is committed; after the last, no node has it."""
-    protocol = Raft(Scope(node=3, term=4, index=1, value=2), without=("commit only entries of the current term",))
+    protocol = Raft(
+        Scope(node=3, term=4, index=1, value=2),
+        without=("commit only entries of the current term",),
+    )
     (state,) = protocol.initial_states()
     for steps, shown in zip(FIGURE_8, story(), strict=True):
         state = follow(protocol, state, steps)[-1][1]
-        logs = ["".join(f"{entry.term}{'ab'[entry.value.number]}" for entry in log.entries) or "-" for _, log in state.log.items()]
+        logs = [
+            "".join(f"{entry.term}{'ab'[entry.value.number]}" for entry in log.entries) or "-"
+            for _, log in state.log.items()
+        ]
         assert tuple(logs) == shown
     assert [(entry.term, entry.value.number) for entry in state.committed.entries] == [(1, 0)]
 
 
 def test_n1_can_also_commit_after_n2_has_won() -> None:
     """As in the run that `ionian break` finds."""
-    protocol = Raft(Scope(node=3, term=4, index=1, value=2), without=("commit only entries of the current term",))
+    protocol = Raft(
+        Scope(node=3, term=4, index=1, value=2),
+        without=("commit only entries of the current term",),
+    )
     (state,) = protocol.initial_states()
     *before, commit = FIGURE_8[2].strip().splitlines()
     after = follow(protocol, state, *FIGURE_8[:2], *before, FIGURE_8[3], commit)[-1][1]

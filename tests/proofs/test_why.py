@@ -90,7 +90,9 @@ def test_the_answer_has_the_sentence_both_lists_and_a_step(capsys):
     assert "A promise reports the acceptor's highest vote below the promised ballot." in text
     assert "needs: votes_bind (phase_1b) promises_bind (phase_2b) needed by:" in text
     assert "rests on the rule: report the highest vote" in text
-    assert "Without promises_report_the_highest, phase_2a breaks proposals_are_safe: 0 a state" in text
+    assert (
+        "Without promises_report_the_highest, phase_2a breaks proposals_are_safe: 0 a state" in text
+    )
     assert "1 phase_2a(" in text
 
 
@@ -122,14 +124,21 @@ def test_agreement_is_not_needed_by_a_promise(capsys):
     assert "needed by: no other lemma" in says(capsys, "paxos", "--why", "agreement")
 
 
-@pytest.mark.parametrize("name", [pytest.param(n, marks=() if n in ("voting", "paxos") else pytest.mark.slow) for n in SHIPPED])
+@pytest.mark.parametrize(
+    "name",
+    [pytest.param(n, marks=() if n in ("voting", "paxos") else pytest.mark.slow) for n in SHIPPED],
+)
 def test_every_lemma_has_a_step_that_goes_wrong_without_it(name):
     needs = Needs(shipped_proof(name))
     assert needs.is_recorded, f"run: python -m proofs.ledger {name} --only-steps"
-    needed = [lemma for lemma in needs.invariants if any(link.needed for link in needs.links_to(lemma))]
+    needed = [
+        lemma for lemma in needs.invariants if any(link.needed for link in needs.links_to(lemma))
+    ]
     assert needed
     assert [lemma for lemma in needed if needs.example(lemma).question.lost[0] != lemma] == []
-    assert [step.question for step in own_steps(needs.protocol) if needs.step(step.question) is None] == []
+    assert [
+        step.question for step in own_steps(needs.protocol) if needs.step(step.question) is None
+    ] == []
 
 
 @pytest.mark.slow
@@ -139,8 +148,15 @@ def test_z3_proves_no_obligation_of_paxos_without_a_lemma_that_it_needs():
     assert len(links) >= 15
     assert all(link.needed for link in links)
     for link in links:
-        paths = zip(prover.encoding.queries(link.obligation), needs.outcomes[link.obligation].support, strict=True)
-        results = [prover.check(query, tuple(n for n in path if n != link.lemma), 0.02) for query, path in paths]
+        paths = zip(
+            prover.encoding.queries(link.obligation),
+            needs.outcomes[link.obligation].support,
+            strict=True,
+        )
+        results = [
+            prover.check(query, tuple(n for n in path if n != link.lemma), 0.02)
+            for query, path in paths
+        ]
         assert any(result != z3.unsat for result in results), link
 
 
@@ -150,10 +166,18 @@ def test_cpython_refuses_a_step_that_does_not_show_the_need():
     recorded, assumed = needs.step(question).as_data(), needs.assumed(question)
     assert needs.clusters.confirm(recorded, assumed) is not None
     for wrong in (
-        replace(recorded, state={name: value for name, value in recorded.state.items() if name != "promises"}),
-        replace(recorded, state={name: value for name, value in recorded.state.items() if name != "accepts"}),
+        replace(
+            recorded,
+            state={name: value for name, value in recorded.state.items() if name != "promises"},
+        ),
+        replace(
+            recorded,
+            state={name: value for name, value in recorded.state.items() if name != "accepts"},
+        ),
         replace(recorded, state={**recorded.state, "no_such_variable": 1}),
-        replace(recorded, question=replace(question, obligation=Obligation("phase_2b", "validity"))),
+        replace(
+            recorded, question=replace(question, obligation=Obligation("phase_2b", "validity"))
+        ),
         replace(recorded, question=replace(question, lost=("validity",))),
         replace(recorded, sizes={"acceptor": 0}),
     ):
@@ -175,14 +199,20 @@ def test_a_proof_without_files(capsys, lock):
     assert text.endswith("One node owns the lock, [bold]and it is not free.")
     assert "one_owner in the proof: needs: no other lemma needed by: mutex (take)" in text
     assert "Without one_owner, take breaks mutex" in text
-    assert "needs: one_owner (take) needed by: no other lemma" in says(capsys, lock, "--why", "mutex")
-    assert "No step goes wrong without holders_asked" in says(capsys, lock, "--why", "holders_asked")
+    assert "needs: one_owner (take) needed by: no other lemma" in says(
+        capsys, lock, "--why", "mutex"
+    )
+    assert "No step goes wrong without holders_asked" in says(
+        capsys, lock, "--why", "holders_asked"
+    )
     assert [file.name for file in lock.parent.glob("*.json")] == []
 
 
 def test_an_open_proof_says_that_its_lists_may_lack_lemmas(capsys, lock):
     lock.write_text(OWN.replace("a == b and not self.free", "a == b"))
-    assert "not proved, so these lists may lack lemmas: grant/one_owner" in says(capsys, lock, "--why", "one_owner", status=3)
+    assert "not proved, so these lists may lack lemmas: grant/one_owner" in says(
+        capsys, lock, "--why", "one_owner", status=3
+    )
 
 
 @pytest.mark.slow
@@ -194,9 +224,14 @@ def test_writing_a_ledger_drops_a_needless_lemma_and_finds_the_rule(capsys, lock
         if (entry["action"], entry["lemma"]) == ("take", "mutex"):
             entry["support"] = [["one_owner", "holders_asked"]]
     file.write_text(json.dumps(entries))
-    assert "uses (no step shows that this is needed): holders_asked" in says(capsys, lock, "--why", "mutex")
+    assert "uses (no step shows that this is needed): holders_asked" in says(
+        capsys, lock, "--why", "mutex"
+    )
     ledger.main([str(lock)], standalone_mode=False)
-    assert "redundant (no obligation of another lemma uses them): holders_asked" in capsys.readouterr().out
+    assert (
+        "redundant (no obligation of another lemma uses them): holders_asked"
+        in capsys.readouterr().out
+    )
     assert "holders_asked" not in says(capsys, lock, "--why", "mutex")
     assert "rests on the rule: grant only a free lock" in says(capsys, lock, "--why", "one_owner")
 
@@ -204,11 +239,11 @@ def test_writing_a_ledger_drops_a_needless_lemma_and_finds_the_rule(capsys, lock
 def test_a_lemma_that_the_ledger_does_not_know_is_looked_at_anew(capsys, tmp_path):
     for kind in ("ledger.json", "steps.json"):
         shutil.copy(f"proofs/voting.{kind}", tmp_path / f"copy.{kind}")
-    further = '''
+    further = """
     @lemma("wrong")
     def nobody_votes(self) -> bool:
         return all(w.ballot != w.ballot for w in self.votes)
-'''
+"""
     (tmp_path / "copy.py").write_text(Path("proofs/voting.py").read_text() + further)
     text = says(capsys, f"{tmp_path}/copy.py:VotingProof", "--why", "stability", status=3)
     assert "may lack lemmas: vote_for/nobody_votes" in text
@@ -217,7 +252,9 @@ def test_a_lemma_that_the_ledger_does_not_know_is_looked_at_anew(capsys, tmp_pat
 def test_json(capsys, tmp_path):
     says(capsys, "paxos", "--why", "votes_bind", "--json", tmp_path / "why.json")
     found = json.loads((tmp_path / "why.json").read_text())
-    assert {"lemma": "promises_report_the_highest", "action": "phase_1b", "needed": True} in found["needed_by"]
+    assert {"lemma": "promises_report_the_highest", "action": "phase_1b", "needed": True} in found[
+        "needed_by"
+    ]
     assert (found["example"]["without"], len(found["example"]["states"])) == (["votes_bind"], 2)
     assert found.items() >= why(lambda: PaxosProof, "votes_bind").to_json().items()
 
@@ -225,7 +262,10 @@ def test_json(capsys, tmp_path):
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        (["--why", "promises_bid"], "has no lemma or safety property `promises_bid`; did you mean `promises_bind`?"),
+        (
+            ["--why", "promises_bid"],
+            "has no lemma or safety property `promises_bid`; did you mean `promises_bind`?",
+        ),
         (["--why", ""], "write one of agreement, validity"),
         (["--why", "a_value_is_chosen"], "has no lemma or safety property"),
         (["--why", "agreement", "--without", "keep"], "leave out --without"),
@@ -238,4 +278,6 @@ def test_bad_input(capsys, arguments, message):
 
 def test_a_damaged_file_of_steps_is_named(capsys, lock: Path):
     lock.with_suffix(".steps.json").write_text('{"protocol": "Lock", "steps": [{"action"')
-    assert "lock.steps.json is not a file of steps" in says(capsys, lock, "--why", "mutex", status=2)
+    assert "lock.steps.json is not a file of steps" in says(
+        capsys, lock, "--why", "mutex", status=2
+    )

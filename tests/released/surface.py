@@ -31,7 +31,10 @@ DOCUMENTED = re.compile(
     r"|ionian(\.__main__)?"
 )
 """Modules without `__all__` that the manual names. What they define is public."""
-SINGLE_NAMES = {"model_check.traces.validate": "check_trace", "model_check.explore.contract": "Save"}
+SINGLE_NAMES = {
+    "model_check.traces.validate": "check_trace",
+    "model_check.explore.contract": "Save",
+}
 
 STORED = Path(__file__).parents[1] / "data" / "stored" / "c3b9b4f"
 SMALL = "--acceptors 2 --ballots 2 --values 2"
@@ -133,7 +136,9 @@ def assigned(cls, anywhere):
     """The attributes that the constructor of a class sets; with `anywhere`, any of its methods."""
     methods = vars(cls).values() if anywhere else [vars(cls).get("__init__")]
     for method in filter(inspect.isfunction, methods):
-        yield from (one.argval for one in dis.get_instructions(method) if one.opname == "STORE_ATTR")
+        yield from (
+            one.argval for one in dis.get_instructions(method) if one.opname == "STORE_ATTR"
+        )
 
 
 def members(value, anywhere):
@@ -157,7 +162,11 @@ def describe(value, anywhere=False):
 
 def modules():
     """The names of all modules in the present folder."""
-    files = [file for name in PACKAGES for file in (*Path(name).rglob("*.py"), *Path().glob(f"{name}.py"))]
+    files = [
+        file
+        for name in PACKAGES
+        for file in (*Path(name).rglob("*.py"), *Path().glob(f"{name}.py"))
+    ]
     return sorted(".".join(file.with_suffix("").parts).removesuffix(".__init__") for file in files)
 
 
@@ -168,7 +177,9 @@ def exported_names():
         if not (DOCUMENTED.fullmatch(name) or Path(*name.split(".")).is_dir()):
             continue
         module = importlib.import_module(name)
-        own = [key for key, value in vars(module).items() if getattr(value, "__module__", "") == name]
+        own = [
+            key for key, value in vars(module).items() if getattr(value, "__module__", "") == name
+        ]
         for key in getattr(module, "__all__", own if DOCUMENTED.fullmatch(name) else ()):
             if not key.startswith("_"):
                 yield f"{name}:{key}"
@@ -209,7 +220,9 @@ def as_text(surface):
     """JSON with one line for each command and name."""
     parts = []
     for kind, entries in surface.items():
-        lines = ",\n".join(f"  {json.dumps(key)}: {json.dumps(value)}" for key, value in entries.items())
+        lines = ",\n".join(
+            f"  {json.dumps(key)}: {json.dumps(value)}" for key, value in entries.items()
+        )
         parts.append(f'"{kind}": {{\n{lines}\n}}')
     return "{" + ",\n".join(parts) + "}\n"
 

@@ -33,7 +33,13 @@ def in_empty_folder(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize(
     ("command", "hidden"),
-    [("", "graph"), ("check", "--search"), ("latency", "--disk"), ("prove", "--resume"), ("prove", "--smt")],
+    [
+        ("", "graph"),
+        ("check", "--search"),
+        ("latency", "--disk"),
+        ("prove", "--resume"),
+        ("prove", "--smt"),
+    ],
 )
 def test_help_hides_them(command, hidden, capsys):
     assert run([*command.split(), "--help"]) == 0
@@ -47,7 +53,12 @@ def test_graph_writes_data(in_empty_folder, capsys):
     assert nx.read_graphml("g.graphml").number_of_edges() == 35
     data = json.loads(Path("g.json").read_text())
     assert set(data["nodes"][12]) == {"id", "depth", "initial", "state"}
-    assert data["edges"][0] == {"source": 0, "target": 1, "action": "phase_1a", "arguments": {"b": 0}}
+    assert data["edges"][0] == {
+        "source": 0,
+        "target": 1,
+        "action": "phase_1a",
+        "arguments": {"b": 0},
+    }
     assert '0 -> 1 [label="phase_1a(b=0)"];' in Path("g.dot").read_text()
     assert run(["graph", "consensus", "-o", "g.png"]) == 2
 
@@ -173,8 +184,12 @@ def test_cluster_is_the_former_name_of_each_kind(module, present):
 
 @pytest.mark.parametrize("name", ["events", "host", "raft_host", "paxos_host", "multi_paxos_host"])
 def test_the_simulator_has_the_names_of_the_hosts(name):
-    former, present = (vars(importlib.import_module(f"impl.{p}.{name}")) for p in ("simulation", "host"))
-    assert [key for key in present if key[0] != "_" and former.get(key, ...) is not present[key]] == []
+    former, present = (
+        vars(importlib.import_module(f"impl.{p}.{name}")) for p in ("simulation", "host")
+    )
+    assert [
+        key for key in present if key[0] != "_" and former.get(key, ...) is not present[key]
+    ] == []
 
 
 def test_the_version_is_that_of_the_package(capsys):

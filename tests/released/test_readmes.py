@@ -9,7 +9,9 @@ from ionian.cli.main import run
 
 SMALL = "--nodes 2 --terms 1 --index 1"
 ETCD, CONSUL = "tests/data/etcd/crash-1.ndjson.gz", "tests/data/consul/stale-commit.ndjson.gz"
-BREAK_PAXOS = 'check paxos --acceptors 3 --ballots 2 --without "keep the promise" --itf trace.itf.json'
+BREAK_PAXOS = (
+    'check paxos --acceptors 3 --ballots 2 --without "keep the promise" --itf trace.itf.json'
+)
 VOTE_TWICE = 'check raft --nodes 3 --terms 1 --index 1 --without "vote once per term" --symmetry'
 VIOLATING = {BREAK_PAXOS, VOTE_TWICE, f"trace validate {CONSUL}"}
 READERS = {"trace.itf.json": "replay", "run.ndjson": "trace validate"}
@@ -47,7 +49,11 @@ COMMANDS = {
     "check elections": None,
 }
 QUICK = [(command, more) for command, more in COMMANDS.items() if more is not None]
-AS_SHOWN = [pytest.param(command, "", marks=pytest.mark.long) for command, more in COMMANDS.items() if more != ""]
+AS_SHOWN = [
+    pytest.param(command, "", marks=pytest.mark.long)
+    for command, more in COMMANDS.items()
+    if more != ""
+]
 
 
 @pytest.mark.parametrize(("command", "more"), QUICK + AS_SHOWN)

@@ -11,7 +11,9 @@ from spec.former_names import present_name
 from tests.released import surface
 from tests.released.surface import json_of
 
-RECORDS = {file.stem: json.loads(file.read_text()) for file in sorted(Path(__file__).parent.glob("*.json"))}
+RECORDS = {
+    file.stem: json.loads(file.read_text()) for file in sorted(Path(__file__).parent.glob("*.json"))
+}
 each_release = pytest.mark.parametrize("release", RECORDS)
 
 # Where c3b9b4f and b66f991 contradict each other, b66f991 stands. docs/upgrading.md says so.
@@ -39,7 +41,8 @@ def lost_of(name, recorded):
         f"{name} {member}{old}"
         for member, old in recorded.items()
         if member not in CHANGED_CLASSES.get(name, ())
-        if present_name(member, present) not in present or surface.breaks_calls(old, present.get(member))
+        if present_name(member, present) not in present
+        or surface.breaks_calls(old, present.get(member))
     ]
 
 

@@ -25,7 +25,10 @@ Explore = Callable[[Protocol], Found]
 
 def breadth_first(protocol: Protocol) -> Found:
     """All states of a small protocol, or those found before its first violation."""
-    invariants, step_properties = protocol.ir.of_kind("invariant"), protocol.ir.of_kind("action_property")
+    invariants, step_properties = (
+        protocol.ir.of_kind("invariant"),
+        protocol.ir.of_kind("action_property"),
+    )
     level = protocol.initial_states()
     seen, generated, depth = dict.fromkeys(level), 0, -1
     while level:

@@ -30,7 +30,9 @@ class Play:
         return Index(len(self.run.peek("log", n)))
 
     def campaign(self, n, *voters):
-        self.run.take("adopt_term", n, Term(max(self.run.peek("current_term", p) for p in (A, B, C, D))))
+        self.run.take(
+            "adopt_term", n, Term(max(self.run.peek("current_term", p) for p in (A, B, C, D)))
+        )
         request = self.take("timeout", n)
         for voter in voters:
             self.take("handle_vote_reply", n, self.take("handle_request_vote", voter, request))

@@ -23,10 +23,19 @@ class Kept(Exception):
 class Play:
     """A behaviour that begins with some voters; servers are numbered from 1. A step that is not enabled fails the test."""
 
-    def __init__(self, *voters: int, learners: tuple[int, ...] = (), scope: Scope = DEEP, without: tuple[str, ...] = (), founded: bool = False) -> None:
+    def __init__(
+        self,
+        *voters: int,
+        learners: tuple[int, ...] = (),
+        scope: Scope = DEEP,
+        without: tuple[str, ...] = (),
+        founded: bool = False,
+    ) -> None:
         self.protocol = EtcdRaft(scope, without=without)
         self.nodes = [Node(i) for i in range(scope.sizes["node"])]
-        self.initial = self.protocol.initial_state(self.members(*voters), self.members(*learners), founded)
+        self.initial = self.protocol.initial_state(
+            self.members(*voters), self.members(*learners), founded
+        )
         self.run = Run(self.protocol, self.initial)
 
     def node(self, number: int) -> Node:
@@ -58,7 +67,11 @@ class Play:
     def latest(self, kind: Kind, source: int, target: int) -> Message:
         """The latest message of a kind from one server to another, whether it has left or waits for a write."""
         made = [*self.run.peek("network"), *(h.message for h in self.run.peek("held"))]
-        found = [m for m in made if (m.kind, m.source, m.target) == (kind, self.node(source), self.node(target))]
+        found = [
+            m
+            for m in made
+            if (m.kind, m.source, m.target) == (kind, self.node(source), self.node(target))
+        ]
         assert found, f"no {kind} from {source} to {target}"
         return max(found, key=lambda m: (m.term, m.entries.last, m.index, m.commit, not m.reject))
 
@@ -68,7 +81,9 @@ class Play:
 
     def hear(self, n: int, source: int) -> None:
         """Server n hears of the term of another one."""
-        self.take("hear_of_term", n, Reached(self.run.peek("term", self.node(source)), self.node(source)))
+        self.take(
+            "hear_of_term", n, Reached(self.run.peek("term", self.node(source)), self.node(source))
+        )
 
     def crash(self, n: int, commit: int = 0, config: int = 0) -> None:
         """Server n comes back with what is on its disk, the commit index and the configuration of these positions."""
@@ -80,7 +95,11 @@ class Play:
 
     def config_at(self, n: int, index: int) -> ConfigAt:
         """The configuration at a position; of those at 0, the one that server n began with."""
-        (found,) = (c for c in self.run.peek("configs") if c.index == index and (index > 0 or c.config == self.initial.config[self.node(n)]))
+        (found,) = (
+            c
+            for c in self.run.peek("configs")
+            if c.index == index and (index > 0 or c.config == self.initial.config[self.node(n)])
+        )
         return found
 
     def queue(self, n: int) -> list[Write]:
@@ -134,7 +153,15 @@ class Play:
         self.take("become_leader", n)
         self.take("propose", n)
 
-    def change(self, n: int, *, voters: tuple[int, ...] = (), learners: tuple[int, ...] = (), removed: tuple[int, ...] = (), joint: bool = False) -> None:
+    def change(
+        self,
+        n: int,
+        *,
+        voters: tuple[int, ...] = (),
+        learners: tuple[int, ...] = (),
+        removed: tuple[int, ...] = (),
+        joint: bool = False,
+    ) -> None:
         """Leader n proposes a change of the members."""
         self.take("propose_change", n, *map(self.group, (voters, learners, removed)), joint)
 
@@ -153,14 +180,23 @@ class Play:
 
     def recount(self, n: int) -> None:
         """Leader n commits what it can."""
-        if self.run.peek("recount", self.node(n)) and not self.run.take("keep_commit", self.node(n)):
+        if self.run.peek("recount", self.node(n)) and not self.run.take(
+            "keep_commit", self.node(n)
+        ):
             last = len(self.run.peek("log", self.node(n)))
-            assert any(self.run.take("advance_commit", self.node(n), Index(i)) for i in range(last, 0, -1))
+            assert any(
+                self.run.take("advance_commit", self.node(n), Index(i)) for i in range(last, 0, -1)
+            )
 
     def send(self, n: int, p: int, last: int | None = None) -> None:
         """Leader n sends p all that it may lack, or that up to a position, and p answers."""
         mark = self.run.mark()
-        self.take("send_append", n, p, Index(len(self.run.peek("log", self.node(n))) if last is None else last))
+        self.take(
+            "send_append",
+            n,
+            p,
+            Index(len(self.run.peek("log", self.node(n))) if last is None else last),
+        )
         (call,) = (member for variable, _, member in self.run.added(mark) if variable == "queued")
         self.take("ready", n)
         self.take("receive", p, call)
@@ -192,7 +228,10 @@ class Play:
         (prop,) = (p for p in self.protocol.ir.of_kind("witness") if p.name == witness)
         states = self.trace.states
         if prop.on_step:
-            return any(self.protocol.holds(prop, before, after) for before, after in itertools.pairwise(states))
+            return any(
+                self.protocol.holds(prop, before, after)
+                for before, after in itertools.pairwise(states)
+            )
         return any(self.protocol.holds(prop, state) for state in states)
 
     @property
@@ -205,7 +244,15 @@ class Play:
 
 
 STAGED = Scope(node=2, term=2, index=2, slot=1)
-BOUNDS = ("no_pre_votes", "no_heartbeats", "no_refused_changes", "no_compaction", "only_full_calls", "servers_take_turns", "disks_are_quick")
+BOUNDS = (
+    "no_pre_votes",
+    "no_heartbeats",
+    "no_refused_changes",
+    "no_compaction",
+    "only_full_calls",
+    "servers_take_turns",
+    "disks_are_quick",
+)
 """Constraints of a search among several servers."""
 
 

@@ -22,7 +22,12 @@ X, Y = map(Value, range(2))
 
 
 def test_one_node_down_to_a_depth() -> None:
-    assert check(AnyRaft(Scope(node=1, term=1, index=1, value=1)), engine="interpreter", max_depth=5).verdict == "holds"
+    assert (
+        check(
+            AnyRaft(Scope(node=1, term=1, index=1, value=1)), engine="interpreter", max_depth=5
+        ).verdict
+        == "holds"
+    )
 
 
 @pytest.mark.long
@@ -33,18 +38,42 @@ def test_two_nodes_down_to_a_depth() -> None:
 
 
 PROGRESS = ("become_leader", "advance_commit", "send_any_entries", "handle_")
-MESSAGES = {"RequestVote": "vote_requests", "VoteReply": "vote_replies", "AppendEntries": "append_requests", "AppendReply": "append_replies"}
+MESSAGES = {
+    "RequestVote": "vote_requests",
+    "VoteReply": "vote_replies",
+    "AppendEntries": "append_requests",
+    "AppendReply": "append_replies",
+}
 
 
 def _walk(protocol: type[AnyRaft], seed: int, taken: Counter[str]) -> bool:
     """Whether a random run of three nodes violates a property. It prefers progress: with equal chances for all steps, nothing is ever committed."""
     run, chance = Run(protocol(Scope(node=3, term=40, index=4, value=2))), random.Random(seed)
-    kinds = {a.name: [p.annotation for p in signature(getattr(protocol, a.name)).parameters.values()][1:] for a in run.protocol.ir.actions}
-    weights = [60 if name.startswith(PROGRESS) else 10 if name in ("client_request", "share_snapshot", "vote_for_itself") else 1 for name in kinds]
+    kinds = {
+        a.name: [p.annotation for p in signature(getattr(protocol, a.name)).parameters.values()][1:]
+        for a in run.protocol.ir.actions
+    }
+    weights = [
+        60
+        if name.startswith(PROGRESS)
+        else 10
+        if name in ("client_request", "share_snapshot", "vote_for_itself")
+        else 1
+        for name in kinds
+    ]
     for name in chance.choices(list(kinds), weights, k=4000):
         term = max(int(run.peek("current_term", n)) for n in (A, B, C))
-        values = {"Node": [A, B, C], "Value": [X, Y], "Index": [*map(Index, range(5))], "Term": [Term(term)]}
-        choices = [values.get(kind) or sorted((m for m in run.peek(MESSAGES[kind]) if int(m.term) >= term - 1), key=repr) for kind in kinds[name]]
+        values = {
+            "Node": [A, B, C],
+            "Value": [X, Y],
+            "Index": [*map(Index, range(5))],
+            "Term": [Term(term)],
+        }
+        choices = [
+            values.get(kind)
+            or sorted((m for m in run.peek(MESSAGES[kind]) if int(m.term) >= term - 1), key=repr)
+            for kind in kinds[name]
+        ]
         mark = run.mark()
         if all(choices) and run.take(name, *map(chance.choice, choices)):
             taken[name] += 1
@@ -59,20 +88,29 @@ class SharesItsWholeLog(AnyRaft, variant=True):
         """Node n sends a snapshot with entries that are not committed."""
         require(self.role[n] != Role.LEADER)
         require(last <= self.log[n].last)
-        self.append_requests |= {AppendEntries(self.current_term[n], n, Index(0), Term(0), self.log[n].window(Index(0), last), last)}
+        self.append_requests |= {
+            AppendEntries(
+                self.current_term[n], n, Index(0), Term(0), self.log[n].window(Index(0), last), last
+            )
+        }
 
 
 @pytest.mark.long
 def test_three_nodes_at_random() -> None:
     taken = Counter[str]()
     assert not any(_walk(AnyRaft, seed, taken) for seed in range(100))
-    assert min(taken[name] for name in ("share_snapshot", "stand_without_vote", "vote_for_itself")) > 100
+    assert (
+        min(taken[name] for name in ("share_snapshot", "stand_without_vote", "vote_for_itself"))
+        > 100
+    )
     assert any(_walk(SharesItsWholeLog, seed, taken) for seed in range(100))
 
 
 def _elect(run: Run, leader: Node, voter: Node, term: int, last: int, last_term: int) -> None:
     assert run.take("timeout", leader)
-    assert run.take("handle_request_vote", voter, RequestVote(Term(term), leader, Index(last), Term(last_term)))
+    assert run.take(
+        "handle_request_vote", voter, RequestVote(Term(term), leader, Index(last), Term(last_term))
+    )
     assert run.take("handle_vote_reply", leader, VoteReply(Term(term), voter, leader, True))
     assert run.take("become_leader", leader)
 
@@ -87,7 +125,9 @@ def test_a_node_may_delete_an_entry_that_the_leader_has_not() -> None:
     for _ in range(2):
         assert run.take("client_request", B, Y)
     assert run.take("send_any_entries", B, Index(1), Index(2), Index(0))
-    request = AppendEntries(Term(2), B, Index(1), Term(2), Window(Index, 1, (Entry(Term(2), Y),)), Index(0))
+    request = AppendEntries(
+        Term(2), B, Index(1), Term(2), Window(Index, 1, (Entry(Term(2), Y),)), Index(0)
+    )
     mark = run.mark()
     assert run.take("handle_append_entries", A, request)
     assert run.take("drop_conflict", A, request)

@@ -17,10 +17,15 @@ def test_nothing_of_raft_is_changed():
     own = {a.name: a for a in DeployedRaft().ir.actions}
     assert {a.name for a in Raft.ir.actions} < own.keys()
     for action in Raft.ir.actions:
-        kept, added = own[action.name].body[: len(action.body)], own[action.name].body[len(action.body) :]
+        kept, added = (
+            own[action.name].body[: len(action.body)],
+            own[action.name].body[len(action.body) :],
+        )
         for statement, original in zip(kept, action.body, strict=True):
             # `has_quorum` is replaced. For fixed members it asks `is_quorum`, too.
-            assert statement == original or all(any(isinstance(n, ir.IsQuorum) for n in ir.walk(s)) for s in (statement, original))
+            assert statement == original or all(
+                any(isinstance(n, ir.IsQuorum) for n in ir.walk(s)) for s in (statement, original)
+            )
         assert all(isinstance(s, ir.Store) and s.variable == "counted" for s in added)
     assert {p.name for p in Raft.ir.properties} < {p.name for p in DeployedRaft.ir.properties}
 
@@ -35,7 +40,11 @@ def test_one_server_of_which_all_states_are_visited():
 def test_two_servers():
     found = check(DeployedRaft(Scope(node=2, term=2, index=1, value=1)))
     assert (found.verdict, found.distinct_states, found.depth) == ("holds", 8_436_757, 41)
-    assert not [name for name, depth in found.witnesses.items() if depth is None and name != "an_entry_of_an_earlier_term_is_committed"]
+    assert not [
+        name
+        for name, depth in found.witnesses.items()
+        if depth is None and name != "an_entry_of_an_earlier_term_is_committed"
+    ]
 
 
 @pytest.mark.long
@@ -46,7 +55,9 @@ def test_three_servers_down_to_a_depth():
 
 @pytest.mark.long
 def test_a_leader_that_counts_what_it_has_not_written_loses_what_is_committed():
-    found = check(DeployedRaft(THREE, without=("leader counts what it has written",)), symmetry=True)
+    found = check(
+        DeployedRaft(THREE, without=("leader counts what it has written",)), symmetry=True
+    )
     assert found.verdict == "violated"
     assert found.trace is not None
     actions = [step.action for step, _ in found.trace.steps]
@@ -81,8 +92,12 @@ def test_a_leader_keeps_the_entry_by_which_it_committed_an_earlier_one():
     """Deeper than the searches below come: it takes two positions and four terms."""
     scope = Scope(node=3, term=4, index=2, value=1)
     (start,) = DeployedRaft(scope).initial_states()
-    _, committed = follow(DeployedRaft(scope), start, TWO_LEADERS_AND_THE_FIRST_AGAIN, COMMITS_BELOW_WHAT_IT_COUNTED)[-1]
+    _, committed = follow(
+        DeployedRaft(scope), start, TWO_LEADERS_AND_THE_FIRST_AGAIN, COMMITS_BELOW_WHAT_IT_COUNTED
+    )[-1]
     assert "lose_unwritten(n=n1, last=1)" not in map(str, DeployedRaft(scope).enabled(committed))
     careless = DeployedRaft(scope, without=("leader counts what it has written",))
     _, end = follow(careless, committed, THEN_LOSES_IT)[-1]
-    assert [p.name for p in careless.ir.of_kind("invariant") if not careless.holds(p, end)] == ["leader_completeness"]
+    assert [p.name for p in careless.ir.of_kind("invariant") if not careless.holds(p, end)] == [
+        "leader_completeness"
+    ]

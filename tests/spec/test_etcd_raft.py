@@ -47,7 +47,12 @@ def test_the_default_scope() -> None:
 @pytest.mark.long
 def test_two_voters_one_term_and_one_entry() -> None:
     """The whole space within bounds: an election, an entry committed and known to both, crashes in between."""
-    result = check(EtcdRaft(Scope(node=2, term=1, index=1, slot=1)), symmetry=True, constraints=(*BOUNDS, "all_servers_vote"), workers=2)
+    result = check(
+        EtcdRaft(Scope(node=2, term=1, index=1, slot=1)),
+        symmetry=True,
+        constraints=(*BOUNDS, "all_servers_vote"),
+        workers=2,
+    )
     assert (result.verdict, result.distinct_states, result.depth) == ("holds", 12_327_532, 64)
     assert result.witnesses["a_follower_learns_of_the_commit"] == 27
 
@@ -120,11 +125,18 @@ def _() -> Play:
     play.send(1, 2)
     play.take("ready", 2)
     (write,) = play.queue(2)
-    play.take("restart_torn", 2, write, Index(1), play.known_commit(2, 0), Index(0), play.config_at(2, 0))
+    play.take(
+        "restart_torn", 2, write, Index(1), play.known_commit(2, 0), Index(0), play.config_at(2, 0)
+    )
     return play
 
 
-@shows("a_member_is_removed", "a_configuration_is_joint", "a_joint_configuration_ends", "a_voter_waits_to_be_a_learner")
+@shows(
+    "a_member_is_removed",
+    "a_configuration_is_joint",
+    "a_joint_configuration_ends",
+    "a_voter_waits_to_be_a_learner",
+)
 def _() -> Play:
     """Server 2 becomes a learner, by way of a joint configuration that still counts its vote."""
     play = about_to_leave()

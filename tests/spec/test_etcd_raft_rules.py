@@ -24,7 +24,9 @@ Scenario = Callable[[Play], None]
 SCENARIOS: dict[str, tuple[str, tuple[int, ...], tuple[int, ...], Scenario]] = {}
 
 
-def prevents(rule: str, broken: str, *voters: int, learners: tuple[int, ...] = ()) -> Callable[[Scenario], Scenario]:
+def prevents(
+    rule: str, broken: str, *voters: int, learners: tuple[int, ...] = ()
+) -> Callable[[Scenario], Scenario]:
     """A behaviour of these servers that violates a property without the rule."""
 
     def note(scenario: Scenario) -> Scenario:
@@ -54,13 +56,23 @@ def test_with_the_rule_it_does_not(rule):
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("rule", "joint", "further"), [("a simple change concerns one voter", False, 14), ("a joint configuration needs both majorities", True, 15)]
+    ("rule", "joint", "further"),
+    [
+        ("a simple change concerns one voter", False, 14),
+        ("a joint configuration needs both majorities", True, 15),
+    ],
 )
 def test_a_search_from_there_finds_it(rule, joint, further):
     """Nobody tells the search what to do from there on."""
     play = handed_over(joint, rule)
-    result = check(play.protocol, symmetry=True, constraints=BOUNDS, start=play.trace, max_depth=further)
-    assert (result.verdict, result.property, result.depth) == ("violated", "election_safety", further)
+    result = check(
+        play.protocol, symmetry=True, constraints=BOUNDS, start=play.trace, max_depth=further
+    )
+    assert (result.verdict, result.property, result.depth) == (
+        "violated",
+        "election_safety",
+        further,
+    )
 
 
 @pytest.mark.long

@@ -30,9 +30,16 @@ Explore = Callable[[Protocol], Any]
     ],
     ids=["Consensus", "Voting", "Paxos"],
 )
-def test_counts(explore: Explore, protocol: Protocol, distinct: int, generated: int, depth: int) -> None:
+def test_counts(
+    explore: Explore, protocol: Protocol, distinct: int, generated: int, depth: int
+) -> None:
     found = explore(protocol)
-    assert (len(found.states), found.generated, found.depth, found.violated) == (distinct, generated, depth, "")
+    assert (len(found.states), found.generated, found.depth, found.violated) == (
+        distinct,
+        generated,
+        depth,
+        "",
+    )
 
 
 @pytest.mark.slow
@@ -46,12 +53,23 @@ def test_counts(explore: Explore, protocol: Protocol, distinct: int, generated: 
         (Paxos, SMALL, "promises from a quorum", "agreement", 6),
         # `ionian break paxos` finds them as well.
         pytest.param(Paxos, SMALL, "one value per ballot", "agreement", 9, marks=pytest.mark.long),
-        pytest.param(Paxos, SMALL, "report the highest vote", "agreement", 12, marks=pytest.mark.long),
-        pytest.param(Paxos, SMALL, "adopt the value of the highest vote", "agreement", 12, marks=pytest.mark.long),
+        pytest.param(
+            Paxos, SMALL, "report the highest vote", "agreement", 12, marks=pytest.mark.long
+        ),
+        pytest.param(
+            Paxos,
+            SMALL,
+            "adopt the value of the highest vote",
+            "agreement",
+            12,
+            marks=pytest.mark.long,
+        ),
         pytest.param(Paxos, SMALL, "keep the promise", "agreement", 12, marks=pytest.mark.long),
     ],
 )
-def test_without_a_rule_a_property_fails(explore: Explore, protocol: type[Protocol], scope: Scope, rule: str, violated: str, length: int) -> None:
+def test_without_a_rule_a_property_fails(
+    explore: Explore, protocol: type[Protocol], scope: Scope, rule: str, violated: str, length: int
+) -> None:
     found = explore(protocol(scope, without=(rule,)))
     assert (found.violated, found.depth) == (violated, length)
 
@@ -66,20 +84,29 @@ def test_every_rule_is_tested(protocol: type[Protocol]) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "scope"), [(Voting, SMALL), (Paxos, TINY)])
-def test_every_step_refines_a_step_or_nothing(explore: Explore, protocol: type[Protocol], scope: Scope) -> None:
+def test_every_step_refines_a_step_or_nothing(
+    explore: Explore, protocol: type[Protocol], scope: Scope
+) -> None:
     lower = protocol(scope)
     (refinement,) = lower.ir.refinements
     target: Any = refinement.target
     upper: Protocol = target(Scope(**{name: scope.sizes[name] for name in target.sort_names()}))
     abstract = {state: lower.mapped(refinement, state) for state in explore(lower).states}
     assert {abstract[state] for state in lower.initial_states()} <= set(upper.initial_states())
-    allowed = {before: {before} | {after for _, after in upper.successors(before)} for before in set(abstract.values())}
+    allowed = {
+        before: {before} | {after for _, after in upper.successors(before)}
+        for before in set(abstract.values())
+    }
     for state, before in abstract.items():
         for _, after in lower.successors(state):
             assert abstract[after] in allowed[before]
 
 
-@pytest.mark.parametrize("protocol", [Consensus(Scope(value=2)), Voting(TINY), Paxos(TINY)], ids=["Consensus", "Voting", "Paxos"])
+@pytest.mark.parametrize(
+    "protocol",
+    [Consensus(Scope(value=2)), Voting(TINY), Paxos(TINY)],
+    ids=["Consensus", "Voting", "Paxos"],
+)
 def test_every_witness_is_reached(explore: Explore, protocol: Protocol) -> None:
     states = explore(protocol).states
     assert protocol.ir.of_kind("witness")

@@ -26,11 +26,16 @@ def test_a_learner_does_not_count(play):
 
 
 def test_a_joint_change_needs_both_majorities_and_no_earlier_commit(play):
-    assert play.rule_against("change_members", A, X, frozenset({A, B}), False) == "commit before a change"
+    assert (
+        play.rule_against("change_members", A, X, frozenset({A, B}), False)
+        == "commit before a change"
+    )
     play.change(A, {D}, joint=True)
     play.copy(A, D)
     assert play.rule_against("advance_commit", A, Index(1)) == "commit needs a majority"
-    assert play.rule_against("change_members", A, X, frozenset({D}), False) == "one change at a time"
+    assert (
+        play.rule_against("change_members", A, X, frozenset({D}), False) == "one change at a time"
+    )
     play.commit(A, B)
     play.change(A, {D})
     play.copy(A, B, C)
@@ -67,7 +72,9 @@ def test_a_run_with_changes_can_be_undone_and_stored(play):
     mark, before = play.run.mark(), play.run.state
     play.change(A, {D}, joint=True)
     after = play.run.state
-    assert before.diff(after)[-1].startswith("configuration[1, 1]: Configuration(voters={n1, n2, n3}")
+    assert before.diff(after)[-1].startswith(
+        "configuration[1, 1]: Configuration(voters={n1, n2, n3}"
+    )
     assert itf.decode_state(play.run.protocol, itf.encode_state(after)) == after
     play.run.back(mark)
     assert {play.run.state} == {before}
@@ -85,5 +92,8 @@ def test_changing_members_refuse_another_quorum_system():
 @pytest.mark.long
 def test_both_explorers_count_the_same_states():
     spec = DeployedRaft(Scope(node=2, term=1, index=1, value=1, members=1, reads=1, leases=1))
-    native, plain = (check(spec, engine=engine, symmetry=True, max_depth=7) for engine in ("native", "interpreter"))
+    native, plain = (
+        check(spec, engine=engine, symmetry=True, max_depth=7)
+        for engine in ("native", "interpreter")
+    )
     assert (native.verdict, native.distinct_states) == ("holds", plain.distinct_states)

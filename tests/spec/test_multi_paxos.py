@@ -31,7 +31,11 @@ def test_counts(explore: Explore, protocol: Protocol, distinct: int, depth: int)
 def test_with_one_slot_it_is_single_decree_paxos(explore: Explore) -> None:
     scope = Scope(acceptor=2, ballot=2, value=2)
     single, multi = explore(Paxos(scope)), explore(MultiPaxos(scope.replace(slot=1)))
-    assert (len(multi.states), multi.generated, multi.depth) == (len(single.states), single.generated, single.depth)
+    assert (len(multi.states), multi.generated, multi.depth) == (
+        len(single.states),
+        single.generated,
+        single.depth,
+    )
 
 
 @pytest.mark.slow
@@ -41,12 +45,22 @@ def test_with_one_slot_it_is_single_decree_paxos(explore: Explore) -> None:
         (ConsensusLog, "choose only once in a slot", "stability", 2),
         (MultiPaxos, "one value per ballot and slot", "agreement", 9),
         (MultiPaxos, "promises from a quorum", "agreement", 6),
-        pytest.param(MultiPaxos, "report the highest vote", "agreement", 12, marks=pytest.mark.long),
-        pytest.param(MultiPaxos, "adopt the value of the highest vote", "agreement", 12, marks=pytest.mark.long),
+        pytest.param(
+            MultiPaxos, "report the highest vote", "agreement", 12, marks=pytest.mark.long
+        ),
+        pytest.param(
+            MultiPaxos,
+            "adopt the value of the highest vote",
+            "agreement",
+            12,
+            marks=pytest.mark.long,
+        ),
         pytest.param(MultiPaxos, "keep the promise", "agreement", 12, marks=pytest.mark.long),
     ],
 )
-def test_without_a_rule_a_property_fails(explore: Explore, protocol: type[Protocol], rule: str, violated: str, length: int) -> None:
+def test_without_a_rule_a_property_fails(
+    explore: Explore, protocol: type[Protocol], rule: str, violated: str, length: int
+) -> None:
     scope = Scope(slot=1, value=2) if protocol is ConsensusLog else ONE_SLOT
     found = explore(protocol(scope, without=(rule,)))
     assert (found.violated, found.depth) == (violated, length)
@@ -55,7 +69,9 @@ def test_without_a_rule_a_property_fails(explore: Explore, protocol: type[Protoc
 def test_every_rule_is_tested() -> None:
     marks = test_without_a_rule_a_property_fails.pytestmark
     tested = {getattr(case, "values", case)[1] for case in marks[0].args[1]}
-    assert tested == {name for protocol in (ConsensusLog, MultiPaxos) for _, name in protocol.ir.rules}
+    assert tested == {
+        name for protocol in (ConsensusLog, MultiPaxos) for _, name in protocol.ir.rules
+    }
 
 
 @pytest.mark.slow
@@ -64,14 +80,21 @@ def test_every_step_chooses_in_one_slot_or_nothing(explore: Explore) -> None:
     (refinement,) = lower.ir.refinements
     abstract = {state: lower.mapped(refinement, state) for state in explore(lower).states}
     assert {abstract[state] for state in lower.initial_states()} <= set(upper.initial_states())
-    allowed = {before: {before} | {after for _, after in upper.successors(before)} for before in set(abstract.values())}
+    allowed = {
+        before: {before} | {after for _, after in upper.successors(before)}
+        for before in set(abstract.values())
+    }
     assert len(allowed) == 4, "each slot chosen or not"
     for state, before in abstract.items():
         for _, after in lower.successors(state):
             assert abstract[after] in allowed[before]
 
 
-@pytest.mark.parametrize("protocol", [ConsensusLog(Scope(slot=2, value=1)), MultiPaxos(TWO_SLOTS)], ids=["ConsensusLog", "MultiPaxos"])
+@pytest.mark.parametrize(
+    "protocol",
+    [ConsensusLog(Scope(slot=2, value=1)), MultiPaxos(TWO_SLOTS)],
+    ids=["ConsensusLog", "MultiPaxos"],
+)
 def test_every_witness_is_reached(explore: Explore, protocol: Protocol) -> None:
     states = explore(protocol).states
     for witness in protocol.ir.of_kind("witness"):

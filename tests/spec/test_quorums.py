@@ -32,7 +32,9 @@ def test_weighted_quorums_intersect_and_are_minimal(weights: list[int]) -> None:
     assert intersecting(found)
     for quorum in found:
         assert 2 * sum(weights[i] for i in quorum) > sum(weights)
-        assert all(2 * sum(weights[i] for i in quorum - {member}) <= sum(weights) for member in quorum)
+        assert all(
+            2 * sum(weights[i] for i in quorum - {member}) <= sum(weights) for member in quorum
+        )
     assert not any(a < b for a, b in itertools.permutations(found, 2))
 
 
@@ -56,5 +58,7 @@ def test_explicit_quorums_need_not_intersect() -> None:
 
 @pytest.mark.parametrize("quorums", [[], [[]], [[0]], [[4]]])
 def test_quorums_of_nobody_or_of_strangers(quorums: list[list[int]]) -> None:
-    with pytest.raises(ScopeError, match="^each quorum must name one or more of the members 1 to 3$"):
+    with pytest.raises(
+        ScopeError, match="^each quorum must name one or more of the members 1 to 3$"
+    ):
         explicit(*quorums)(3)

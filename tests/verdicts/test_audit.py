@@ -140,7 +140,10 @@ def test_fingerprints_that_merge_states(options, miscompile, caught, tmp_path):
 
 
 def test_a_state_that_is_lost(miscompile, caught):
-    miscompile("marks[i], extras[i]\n", "marks[i], extras[i]\n            if cand_meta[k] >> 40: continue\n")
+    miscompile(
+        "marks[i], extras[i]\n",
+        "marks[i], extras[i]\n            if cand_meta[k] >> 40: continue\n",
+    )
     caught(PAXOS, 4, "has lost a successor")
 
 

@@ -29,7 +29,9 @@ def test_numbers_that_fit_are_compiled(body, ionian, changed):
     assert (status, "interpreter" in text) == (0, False)
 
 
-@pytest.mark.parametrize("guard", [GUARD.replace("2", "70"), GUARD.replace("m.term == 2", "2 == m.term")])
+@pytest.mark.parametrize(
+    "guard", [GUARD.replace("2", "70"), GUARD.replace("m.term == 2", "2 == m.term")]
+)
 def test_an_element_beyond_the_scope_is_in_no_set(guard, ionian, changed):
     status, text = ionian(f"check {changed('beyond_table.py', {GUARD: guard})}")
     assert (status, "audit" in text) == (1, False)
@@ -42,9 +44,13 @@ def test_more_properties_rules_and_constraints_than_bits(ionian, changed):
         + method("constraint", f"c{i}", "True" if i < 69 else "self.coins < 1")
         for i in range(70)
     )
-    rules = "".join(f'require(self.coins < {9 if i < 69 else 1}, rule="r{i}")\n        ' for i in range(70))
+    rules = "".join(
+        f'require(self.coins < {9 if i < 69 else 1}, rule="r{i}")\n        ' for i in range(70)
+    )
     edits = {CAPPED: "return True", "self.coins += 1": f"{rules}self.coins += 1"}
-    path = changed("overflow.py", edits | {"invariant\n\n": "constraint, invariant, require\n\n"}, more)
+    path = changed(
+        "overflow.py", edits | {"invariant\n\n": "constraint, invariant, require\n\n"}, more
+    )
     assert "VIOLATED deadlock after 1 step" in ionian(f"check {path}")[1]
     status, text = ionian(f"check {path} --without r69")
     assert (status, "p69 after 2 steps" in text, "warning" in text) == (1, True, False)

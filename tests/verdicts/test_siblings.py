@@ -45,7 +45,10 @@ def test_an_init_without_a_value_is_an_error_in_a_proof(ionian, changed):
 
 
 def test_an_abstract_init_without_a_value_is_an_error(ionian, changed):
-    path = changed("abstract_undefined.py", {"self.left -= 1": "require(True)", "refines\n": "refines, require\n"})
+    path = changed(
+        "abstract_undefined.py",
+        {"self.left -= 1": "require(True)", "refines\n": "refines, require\n"},
+    )
     path.write_text(path.read_text().replace("Count(0)", "Count(0) - 1", 1))
     status, text = ionian(f"refine {path}:Shop {path}:Stock")
     assert (status, "init is undefined" in text) == (2, True)
@@ -81,7 +84,9 @@ def test_the_order_of_a_built_set_is_no_internal_error(command, ionian, changed)
 
 @pytest.mark.parametrize("order", ["abc", "cba"])
 @pytest.mark.parametrize(("committed", "status"), [(1, 0), (3, 1)])
-def test_a_leader_has_the_older_entries_committed_in_its_term(order, committed, status, ionian, tmp_path):
+def test_a_leader_has_the_older_entries_committed_in_its_term(
+    order, committed, status, ionian, tmp_path
+):
     follower = {"event": "start", "term": 2, "voted_for": "a", "role": "follower"}
     follower |= {"last_log_index": 1, "last_log_term": 1, "commit_index": 1}
     own = {"a": {"role": "leader"}, "b": {"last_log_index": 3, "commit_index": committed}, "c": {}}
@@ -90,7 +95,9 @@ def test_a_leader_has_the_older_entries_committed_in_its_term(order, committed, 
     assert ionian(f"trace validate {write_lines(lines, tmp_path / 'trace.ndjson')}")[0] == status
 
 
-@pytest.mark.parametrize(("command", "status"), [("bmc --depth 1", 0), ("bmc --depth 2", 3), ("induct", 3)])
+@pytest.mark.parametrize(
+    ("command", "status"), [("bmc --depth 1", 0), ("bmc --depth 2", 3), ("induct", 3)]
+)
 def test_a_solver_does_not_pass_a_violation_behind_a_sum(command, status, ionian, changed):
     edits = {"tries + 1 <= 2": "tries + 2 <= 3", "action, ": "action, invariant, "}
     few = "\n    @invariant\n    def few(self) -> bool:\n        return self.tries < 2\n"

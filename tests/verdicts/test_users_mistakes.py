@@ -14,16 +14,28 @@ CASES = Path(__file__).parent / "cases"
 
 @pytest.mark.parametrize(
     ("body", "said"),
-    [("return str(1 // 0)", "fails with ZeroDivisionError"), ("return 3", "returns 3"), ("raise SystemExit(0)", "fails")],
+    [
+        ("return str(1 // 0)", "fails with ZeroDivisionError"),
+        ("return 3", "returns 3"),
+        ("raise SystemExit(0)", "fails"),
+    ],
 )
 def test_a_lane_that_fails(body, said, ionian, changed):
     method = f"\n    @lane\n    def cell(self, n: Node) -> str:\n        {body}\n"
-    status, text = ionian(f"check {changed('mixin_action.py', {'invariant, ': 'invariant, lane, '}, method)}")
-    assert (status, "mixin_action.py:39:1: the lane `cell`" in text, said in text) == (2, True, True)
+    status, text = ionian(
+        f"check {changed('mixin_action.py', {'invariant, ': 'invariant, lane, '}, method)}"
+    )
+    assert (status, "mixin_action.py:39:1: the lane `cell`" in text, said in text) == (
+        2,
+        True,
+        True,
+    )
 
 
 def test_a_caption_that_fails(ionian, changed):
-    path = changed("mixin_action.py", {"@action\n    def steal": '@action("{n.name}")\n    def steal'})
+    path = changed(
+        "mixin_action.py", {"@action\n    def steal": '@action("{n.name}")\n    def steal'}
+    )
     status, text = ionian(f"check {path}")
     assert (status, "the caption of steal(n=n1) fails with AttributeError" in text) == (2, True)
 
@@ -51,7 +63,9 @@ def test_a_folder_with_the_name_of_a_package(ionian, changed, tmp_path):
 @pytest.mark.slow
 def test_a_spec_on_standard_input_of_python():
     text = (CASES / "simple.py").read_text()
-    ended = subprocess.run([sys.executable, "-"], input=text, capture_output=True, text=True, check=False)
+    ended = subprocess.run(
+        [sys.executable, "-"], input=text, capture_output=True, text=True, check=False
+    )
     assert "write the spec in a file" in ended.stderr
 
 

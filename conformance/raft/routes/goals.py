@@ -11,21 +11,29 @@ class Goals(Raft):
 
     def has_replaced(self, n: Node, m: AppendEntries) -> bool:
         """Whether node n holds another entry where a request has one."""
-        return any(i <= self.log[n].last and self.log[n][i] != m.entries[i] for i in m.entries.indices())
+        return any(
+            i <= self.log[n].last and self.log[n][i] != m.entries[i] for i in m.entries.indices()
+        )
 
     @invariant
     def leads_again_after_a_truncation(self) -> bool:
         """A node leads again, and has lost an entry that it sent in its earlier term."""
-        return not any(self.role[m.leader] == Role.LEADER and self.has_replaced(m.leader, m) for m in self.append_requests)
+        return not any(
+            self.role[m.leader] == Role.LEADER and self.has_replaced(m.leader, m)
+            for m in self.append_requests
+        )
 
     @invariant
     def leads_again_after_a_commit(self) -> bool:
         """A node leads again, and another one has committed in between."""
         return not any(
-            self.role[x.node] == Role.LEADER and x.term < y.term and y.term < self.current_term[x.node]
+            self.role[x.node] == Role.LEADER
+            and x.term < y.term
+            and y.term < self.current_term[x.node]
             for x in self.leaders
             for y in self.leaders
-            if x.node != y.node and any(self.commit_terms[i] == y.term for i in self.committed.indices())
+            if x.node != y.node
+            and any(self.commit_terms[i] == y.term for i in self.committed.indices())
         )
 
     @invariant
@@ -41,9 +49,15 @@ class Goals(Raft):
     @invariant
     def leads_while_another_commits(self) -> bool:
         """A node takes itself for the leader, while a later one has committed."""
-        return not any(self.role[n] == Role.LEADER and self.current_term[n] < self.commit_terms[i] for n in Node for i in self.committed.indices())
+        return not any(
+            self.role[n] == Role.LEADER and self.current_term[n] < self.commit_terms[i]
+            for n in Node
+            for i in self.committed.indices()
+        )
 
     @invariant
     def commits_an_earlier_term(self) -> bool:
         """A leader commits an entry of an earlier term."""
-        return not any(self.committed[i].term < self.commit_terms[i] for i in self.committed.indices())
+        return not any(
+            self.committed[i].term < self.commit_terms[i] for i in self.committed.indices()
+        )

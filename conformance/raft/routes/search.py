@@ -65,7 +65,11 @@ def _cue(step: Step) -> Cue:
     if "voters" in arguments:
         return cue._replace(voters=tuple(sorted(map(_number, arguments["voters"]))))
     match arguments.get("m"):
-        case RequestVote(term=term, candidate=peer) | VoteReply(term=term, voter=peer) | AppendReply(term=term, follower=peer):
+        case (
+            RequestVote(term=term, candidate=peer)
+            | VoteReply(term=term, voter=peer)
+            | AppendReply(term=term, follower=peer)
+        ):
             return cue._replace(peer=_number(peer), term=int(term))
         case AppendEntries() as m:
             last_term = max((entry.term for entry in m.entries.entries), default=0)
@@ -83,7 +87,11 @@ def main(part: str = "") -> None:
     for wanted in searches():
         if part in wanted:
             routes[wanted] = find(wanted)
-            lines = [f"{json.dumps(name)}: {json.dumps(routes[name])}" for name in searches() if name in routes]
+            lines = [
+                f"{json.dumps(name)}: {json.dumps(routes[name])}"
+                for name in searches()
+                if name in routes
+            ]
             FILE.write_text("{\n" + ",\n".join(lines) + "\n}\n", encoding="utf-8")
 
 

@@ -120,7 +120,9 @@ class ElectionTimer:
             self._allowed = self._now
             if self._heard is None and type(m) in _APPENDS:
                 self._heard = self._now
-        elif type(m) is messages.RequestVote and not m.pre_vote and self._node.voted_for == m.sender:
+        elif (
+            type(m) is messages.RequestVote and not m.pre_vote and self._node.voted_for == m.sender
+        ):
             self._allowed = self._now
 
     def _change(self, event: events.Event) -> None:

@@ -104,7 +104,11 @@ class Server(SyncObj):
         """The entries that the node appended as leader since its last line."""
         log, last = self.private("raftLog"), self.last
         self.last = log[-1][1]
-        return [translate_entry(entry) for entry in log[:] if entry[1] > last] if self._isLeader() else []
+        return (
+            [translate_entry(entry) for entry in log[:] if entry[1] > last]
+            if self._isLeader()
+            else []
+        )
 
     def send_all(self):
         """Log the messages of a step, and put them on their way."""
@@ -117,19 +121,42 @@ class Server(SyncObj):
 
     def translate(self, receiver, message):
         """A message in Ionian's words; None if it is not part of Raft."""
-        common = {"from": self.name, "to": receiver, "term": message.get("term", self.private("raftCurrentTerm"))}
+        common = {
+            "from": self.name,
+            "to": receiver,
+            "term": message.get("term", self.private("raftCurrentTerm")),
+        }
         match message["type"]:
             case "request_vote":
-                return {"kind": "request_vote", **common, "last_log_index": message["last_log_index"] - 1, "last_log_term": message["last_log_term"]}
+                return {
+                    "kind": "request_vote",
+                    **common,
+                    "last_log_index": message["last_log_index"] - 1,
+                    "last_log_term": message["last_log_term"],
+                }
             case "response_vote":
                 return {"kind": "vote_reply", **common, "vote_granted": True}
             case "append_entries":
-                place = {"prev_log_index": message["prevLogIdx"] - 1, "prev_log_term": message["prevLogTerm"]}
+                place = {
+                    "prev_log_index": message["prevLogIdx"] - 1,
+                    "prev_log_term": message["prevLogTerm"],
+                }
                 entries = [translate_entry(entry) for entry in message["entries"]]
-                return {"kind": "append_entries", **common, **place, "entries": entries, "leader_commit": message["commit_index"] - 1}
+                return {
+                    "kind": "append_entries",
+                    **common,
+                    **place,
+                    "entries": entries,
+                    "leader_commit": message["commit_index"] - 1,
+                }
             case "next_node_idx":
                 success = message["success"]
-                return {"kind": "append_reply", **common, "success": success, "match_index": self.covered if success else 0}
+                return {
+                    "kind": "append_reply",
+                    **common,
+                    "success": success,
+                    "match_index": self.covered if success else 0,
+                }
         return None
 
 
@@ -160,7 +187,9 @@ def main(seed, path, size=0):
         elif event < 0.995:
             server.tick()
         else:
-            links[chance.choice(list(links))].clear()  # a connection breaks: what was on its way is lost
+            links[
+                chance.choice(list(links))
+            ].clear()  # a connection breaks: what was on its way is lost
 
 
 if __name__ == "__main__":

@@ -14,7 +14,12 @@ def log_line(line):
 
 class Node:
     def __init__(self, name):
-        self.name, self.term, self.voted_for, self.log = name, 0, None, []  # term, vote and log are on the disk
+        self.name, self.term, self.voted_for, self.log = (
+            name,
+            0,
+            None,
+            [],
+        )  # term, vote and log are on the disk
         self.start()
 
     def start(self):
@@ -24,7 +29,11 @@ class Node:
     def trace(self, event, message=None, entries=None):
         line = {"event": event, "node": self.name}
         line |= {"term": self.term, "voted_for": self.voted_for, "role": self.role}
-        line |= {"last_log_index": len(self.log), "last_log_term": self.term_at(len(self.log)), "commit_index": self.commit}
+        line |= {
+            "last_log_index": len(self.log),
+            "last_log_term": self.term_at(len(self.log)),
+            "commit_index": self.commit,
+        }
         if message:
             line["message"] = message
         if entries:
@@ -41,11 +50,21 @@ class Node:
 
     def timeout(self):
         if self.role != "leader":
-            self.term, self.voted_for, self.role, self.votes = self.term + 1, self.name, "candidate", {self.name}
+            self.term, self.voted_for, self.role, self.votes = (
+                self.term + 1,
+                self.name,
+                "candidate",
+                {self.name},
+            )
             self.trace("step")
             for peer in NAMES:
                 if peer != self.name:
-                    self.send("request_vote", peer, last_log_index=len(self.log), last_log_term=self.term_at(len(self.log)))
+                    self.send(
+                        "request_vote",
+                        peer,
+                        last_log_index=len(self.log),
+                        last_log_term=self.term_at(len(self.log)),
+                    )
 
     def command(self, text):
         if self.role == "leader":
@@ -56,7 +75,14 @@ class Node:
         if self.role == "leader" and peer != self.name:
             prev = self.next[peer] - 1
             entries = self.log[prev : prev + 3]
-            self.send("append_entries", peer, prev_log_index=prev, prev_log_term=self.term_at(prev), entries=entries, leader_commit=self.commit)
+            self.send(
+                "append_entries",
+                peer,
+                prev_log_index=prev,
+                prev_log_term=self.term_at(prev),
+                entries=entries,
+                leader_commit=self.commit,
+            )
 
     def receive(self, message):
         if message["term"] > self.term:
@@ -67,7 +93,10 @@ class Node:
             self.send(*answer[:2], **answer[2])
 
     def request_vote(self, m):
-        complete = (m["last_log_term"], m["last_log_index"]) >= (self.term_at(len(self.log)), len(self.log))
+        complete = (m["last_log_term"], m["last_log_index"]) >= (
+            self.term_at(len(self.log)),
+            len(self.log),
+        )
         granted = m["term"] == self.term and self.voted_for in (None, m["from"]) and complete
         if granted:
             self.voted_for = m["from"]
@@ -78,7 +107,10 @@ class Node:
             self.votes.add(m["from"])
             if len(self.votes) > len(NAMES) / 2:
                 self.role = "leader"
-                self.next, self.match = dict.fromkeys(NAMES, len(self.log) + 1), dict.fromkeys(NAMES, 0)
+                self.next, self.match = (
+                    dict.fromkeys(NAMES, len(self.log) + 1),
+                    dict.fromkeys(NAMES, 0),
+                )
 
     def append_entries(self, m):
         prev, entries = m["prev_log_index"], m["entries"]

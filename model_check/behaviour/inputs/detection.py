@@ -66,7 +66,9 @@ def detect(file: InputFile, among: Collection[Format] = tuple(Format)) -> Format
         return Format.ITF
     if re.match(r"(\s|;.*\n)*+[\[(]?(\s|;.*\n)*+(#[\w./]+\s*)?\{\s*:", head):
         return Format.EDN
-    signs = {form: re.compile(sign, re.IGNORECASE) for form, sign in _SIGNS.items() if form in among}
+    signs = {
+        form: re.compile(sign, re.IGNORECASE) for form, sign in _SIGNS.items() if form in among
+    }
     for _, text in file:
         for form, sign in signs.items():
             if sign.search(text):

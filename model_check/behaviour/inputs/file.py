@@ -16,7 +16,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.input_lines import LONGEST_LINE, BadLine, InputError, at_its_place, quoted
+from model_check.behaviour.input_lines import (
+    LONGEST_LINE,
+    BadLine,
+    InputError,
+    at_its_place,
+    quoted,
+)
 from model_check.behaviour.inputs.documents import BEGINNING, Document
 from model_check.behaviour.wording import abridged, counted, listed
 
@@ -173,7 +179,9 @@ class InputFile:
                 if len(text) > LONGEST_LINE:
                     raise BadLine(number, f"the line is longer than {LONGEST_LINE:,} bytes")
                 if total > LONGEST_FILE:
-                    raise BadLine(number, f"the file is longer than {LONGEST_FILE:,} bytes; split it")
+                    raise BadLine(
+                        number, f"the file is longer than {LONGEST_FILE:,} bytes; split it"
+                    )
                 if text[-1] != "\n":
                     self.unended = number
                 if text := text.removeprefix("\ufeff").strip():

@@ -166,7 +166,9 @@ def _ends_within_object(text: str) -> bool:
         try:
             _, end = _LENIENT.raw_decode(text, found.start())
         except json.JSONDecodeError as error:
-            return error.msg.startswith("Unterminated") or not re.search(r'[\s,:"{}]', text[error.pos :])
+            return error.msg.startswith("Unterminated") or not re.search(
+                r'[\s,:"{}]', text[error.pos :]
+            )
         except (ValueError, RecursionError):
             return False
     return text.endswith("{") and end == 0

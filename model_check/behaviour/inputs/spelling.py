@@ -51,7 +51,9 @@ def _sorted_out(
         if name.lower() not in right:
             others.append(name)
         elif kept.setdefault(right[name.lower()], name) != name:
-            raise BadLine(0, quoted(where + name), "appears twice in one object, in different letter case")
+            raise BadLine(
+                0, quoted(where + name), "appears twice in one object, in different letter case"
+            )
     for name in others:
         if name.lower() in harmless or name in _OF_LOGGERS:
             continue
@@ -88,9 +90,17 @@ def as_integer(value: Any) -> Any:
     """The integer for `"3"` or `3.0`. Any other value stays as it is."""
     if type(value) is str and _INTEGER.fullmatch(value):
         return int(value)
-    return int(value) if type(value) is float and value.is_integer() and abs(value) < 1 << 53 else value
+    return (
+        int(value)
+        if type(value) is float and value.is_integer() and abs(value) < 1 << 53
+        else value
+    )
 
 
 def as_flag(value: Any) -> Any:
     """The truth value for `"true"` or `"False"`. Any other value stays as it is."""
-    return {"true": True, "false": False}.get(value.lower(), value) if isinstance(value, str) else value
+    return (
+        {"true": True, "false": False}.get(value.lower(), value)
+        if isinstance(value, str)
+        else value
+    )

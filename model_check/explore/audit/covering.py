@@ -36,7 +36,9 @@ class CoveringAudit:
         possible = self.reference.steps(kept).enabled
         for step, after in self.reference.steps(dropped).enabled.items():
             if not self.covers(possible.get(step, kept), after):
-                raise AuditError.at(dropped, f"a state with more messages cannot do `{step.action}`")
+                raise AuditError.at(
+                    dropped, f"a state with more messages cannot do `{step.action}`"
+                )
 
     def _with_core_of(self, kept: State, state: State) -> Iterator[State]:
         """The renamings of a state that have the core of `kept`."""

@@ -20,7 +20,11 @@ from spec.language import IonianError, Protocol
 
 def wanted(protocol: Protocol, options: Options) -> tuple[str, ...]:
     """The temporal properties to check. None if the search is reduced or bounded. Raises IonianError if one was asked for by name nevertheless."""
-    names = tuple(p.name for p in temporal(protocol) if options.properties is None or p.name in options.properties)
+    names = tuple(
+        p.name
+        for p in temporal(protocol)
+        if options.properties is None or p.name in options.properties
+    )
     Fairness(protocol, options.unfair)  # raises its errors before a long search
     hinders = {
         "--symmetry": options.symmetry,
@@ -31,9 +35,13 @@ def wanted(protocol: Protocol, options: Options) -> tuple[str, ...]:
     }
     found = [option for option, used in hinders.items() if used]
     if found and names and options.properties is not None:
-        raise IonianError(f"`{names[0]}` is about endless behaviours, and {found[0]} would merge or cut some. Leave {found[0]} out.")
+        raise IonianError(
+            f"`{names[0]}` is about endless behaviours, and {found[0]} would merge or cut some. Leave {found[0]} out."
+        )
     if options.unfair and (found or not names):
-        raise IonianError(f"--unfair is about liveness, and this search checks none. Leave {found[0] if names else '--unfair'} out.")
+        raise IonianError(
+            f"--unfair is about liveness, and this search checks none. Leave {found[0] if names else '--unfair'} out."
+        )
     return () if found else names
 
 
@@ -60,19 +68,35 @@ def check_liveness(protocol: Protocol, options: Options, names: tuple[str, ...])
     return outcome
 
 
-def _find_lasso(protocol: Protocol, search: Search, names: tuple[str, ...], outcome: Outcome, limit_time: Callable[[], None]) -> None:
+def _find_lasso(
+    protocol: Protocol,
+    search: Search,
+    names: tuple[str, ...],
+    outcome: Outcome,
+    limit_time: Callable[[], None],
+) -> None:
     """Complete an outcome with the lasso of the first property that has one."""
     applied = set[str]()
-    for instance, truth in zip(instances(protocol, *temporal(protocol)), search.graph.truth.T, strict=True):
+    for instance, truth in zip(
+        instances(protocol, *temporal(protocol)), search.graph.truth.T, strict=True
+    ):
         prop, premise = instance.property, truth & 2 != 0
         if prop.premise is None or premise.any():
             applied.add(prop.name)
         if prop.name in names and outcome.lasso is None:
             limit_time()
             if (path := search.violation(prop.kind, truth & 1 != 0, premise)) is not None:
-                outcome.lasso = replace(replay(protocol, search.fairness, search.graph, path), violates=prop.name)
+                outcome.lasso = replace(
+                    replay(protocol, search.fairness, search.graph, path), violates=prop.name
+                )
             elif search.ends_of_scope and outcome.unjudged is None:
                 path = search.unjudged(prop.kind, truth & 1 != 0, premise)
                 assert path is not None
-                outcome.unjudged = replace(taken(protocol, search.fairness, search.graph, path), violates=prop.name)
-    outcome.temporal, outcome.endless_ends, outcome.vacuous = names, search.ends_of_scope, tuple(n for n in names if n not in applied)
+                outcome.unjudged = replace(
+                    taken(protocol, search.fairness, search.graph, path), violates=prop.name
+                )
+    outcome.temporal, outcome.endless_ends, outcome.vacuous = (
+        names,
+        search.ends_of_scope,
+        tuple(n for n in names if n not in applied),
+    )

@@ -9,7 +9,17 @@ from __future__ import annotations
 from typing import Any
 
 
-def components(first: Any, targets: Any, allowed: Any, component: Any, low: Any, order: Any, stack: Any, way: Any, at: Any) -> int:
+def components(
+    first: Any,
+    targets: Any,
+    allowed: Any,
+    component: Any,
+    low: Any,
+    order: Any,
+    stack: Any,
+    way: Any,
+    at: Any,
+) -> int:
     """Number the strongly connected components (Tarjan, without recursion). Writes -1 for states that are not allowed. Returns their number."""
     # A state that is finished or not allowed comes last in the order, so it lowers no other.
     last = allowed.size + 1
@@ -53,7 +63,9 @@ def components(first: Any, targets: Any, allowed: Any, component: Any, low: Any,
     return count
 
 
-def nearest(first: Any, targets: Any, allowed: Any, goal: Any, queue: Any, count: int, parent: Any) -> Any:
+def nearest(
+    first: Any, targets: Any, allowed: Any, goal: Any, queue: Any, count: int, parent: Any
+) -> Any:
     """The first state with `goal[v] != 0` that breadth-first search finds from the first `count` states of `queue`; -1 if there is none.
 
     `parent` has the number of the edge that led to each visited state, -2 for the first ones, and -1 for all others. So it also says what can be
@@ -78,7 +90,9 @@ def nearest(first: Any, targets: Any, allowed: Any, goal: Any, queue: Any, count
     return -1
 
 
-def conditions(first: Any, targets: Any, labels: Any, bits: Any, component: Any, found: Any) -> None:
+def conditions(
+    first: Any, targets: Any, labels: Any, bits: Any, component: Any, found: Any
+) -> None:
     """For each state of a component, the fairness conditions of its steps within the component. Label i stands for the mask `bits[i + 1]`."""
     for v in range(component.size):
         mask = 0

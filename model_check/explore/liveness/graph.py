@@ -54,7 +54,9 @@ def temporal(protocol: Protocol) -> tuple[ir.Property, ...]:
     return tuple(p for p in protocol.ir.properties if p.kind in ir.TEMPORAL)
 
 
-def interpreted_graph(protocol: Protocol, fairness: Fairness, limit_time: Callable[[], None] = lambda: None) -> Graph:
+def interpreted_graph(
+    protocol: Protocol, fairness: Fairness, limit_time: Callable[[], None] = lambda: None
+) -> Graph:
     """The graph, made by CPython."""
     numbers: dict[State, int] = {}
     for state in protocol.initial_states():
@@ -75,5 +77,16 @@ def interpreted_graph(protocol: Protocol, fairness: Fairness, limit_time: Callab
                 limits.add((source, fairness.of(step)))
     sources, targets, labels = np.array(edges, np.int64).reshape(-1, 3).T
     columns = instances(protocol, *temporal(protocol))
-    truth = np.array([[2 * premise + holds for premise, holds in (c.truth(s) for c in columns)] for s in states], np.uint8)
-    return Graph(starts, sources, targets, labels, np.array(sorted(limits), np.int64).reshape(-1, 2), truth, lambda i, s: states[i] == s)
+    truth = np.array(
+        [[2 * premise + holds for premise, holds in (c.truth(s) for c in columns)] for s in states],
+        np.uint8,
+    )
+    return Graph(
+        starts,
+        sources,
+        targets,
+        labels,
+        np.array(sorted(limits), np.int64).reshape(-1, 2),
+        truth,
+        lambda i, s: states[i] == s,
+    )

@@ -16,7 +16,9 @@ def replay(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> 
     """The trace of a fair lasso."""
     trace = taken(protocol, fairness, graph, path)
     if missed := unfair(protocol, fairness, trace):
-        raise EngineError(f"internal error: the engine's lasso is not fair to {', '.join(missed)}; please report it with the command")
+        raise EngineError(
+            f"internal error: the engine's lasso is not fair to {', '.join(missed)}; please report it with the command"
+        )
     return trace
 
 
@@ -26,9 +28,18 @@ def taken(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> T
     steps: list[tuple[Step, State]] = []
     for edge in path.steps:
         target, label = int(graph.targets[edge]), int(graph.labels[edge])
-        found = next(((s, a) for s, a in successors(protocol, state) if a != state and fairness.of(s) == label and graph.is_state(target, a)), None)
+        found = next(
+            (
+                (s, a)
+                for s, a in successors(protocol, state)
+                if a != state and fairness.of(s) == label and graph.is_state(target, a)
+            ),
+            None,
+        )
         if found is None:
-            raise EngineError(f"internal error: step {len(steps) + 1} of a lasso is not enabled under CPython; please report it with the command")
+            raise EngineError(
+                f"internal error: step {len(steps) + 1} of a lasso is not enabled under CPython; please report it with the command"
+            )
         steps.append(found)
         state = found[1]
     return Trace(Origin.of(protocol), initial, tuple(steps), loop=path.before)
@@ -40,11 +51,19 @@ def unfair(protocol: Protocol, fairness: Fairness, trace: Trace) -> list[str]:
     taken = {number for step, _ in trace.steps[trace.loop :] for number in fairness.met_by(step)}
     possible = []
     for state in trace.states[trace.loop :]:
-        moving = (step for step, after in attempts(protocol, state) if isinstance(after, LeavesScope) or (isinstance(after, State) and after != state))
+        moving = (
+            step
+            for step, after in attempts(protocol, state)
+            if isinstance(after, LeavesScope) or (isinstance(after, State) and after != state)
+        )
         possible.append({number for step in moving for number in fairness.met_by(step)})
     found = []
     for number, name in enumerate(fairness.names):
         here = [number in those for those in possible]
-        if number not in fairness.ignored and number not in taken and (any(here) if fairness.strong[number] else all(here)):
+        if (
+            number not in fairness.ignored
+            and number not in taken
+            and (any(here) if fairness.strong[number] else all(here))
+        ):
             found.append(name)
     return found

@@ -37,14 +37,21 @@ class Search:
 
     def __init__(self, graph: Graph, fairness: Fairness) -> None:
         self.graph, self.fairness = graph, fairness
-        self.first = np.searchsorted(graph.sources, np.arange(graph.size + 1, dtype=graph.sources.dtype)).astype(np.int64)
+        self.first = np.searchsorted(
+            graph.sources, np.arange(graph.size + 1, dtype=graph.sources.dtype)
+        ).astype(np.int64)
         # Sets of conditions are bit masks: one array for each 62 conditions, because an element has 63 bits.
-        self.strong = [_mask(fairness.strong[low : low + _WORD]) for low in range(0, len(fairness.strong), _WORD)]
+        self.strong = [
+            _mask(fairness.strong[low : low + _WORD])
+            for low in range(0, len(fairness.strong), _WORD)
+        ]
         self.bits = np.zeros((len(self.strong), len(fairness.conditions) + 1), np.int64)
         for label, conditions in enumerate(fairness.conditions):
             for condition in conditions - fairness.ignored:
                 self.bits[condition // _WORD, label + 1] |= 1 << condition % _WORD
-        self.possible = [self._conditions(bits, np.zeros(graph.size, np.int64)) for bits in self.bits]
+        self.possible = [
+            self._conditions(bits, np.zeros(graph.size, np.int64)) for bits in self.bits
+        ]
         self.possible_beyond = [mask.copy() for mask in self.possible]
         for mask, bits in zip(self.possible_beyond, self.bits, strict=True):
             np.bitwise_or.at(mask, graph.limits[:, 0], bits[graph.limits[:, 1] + 1])
@@ -63,7 +70,9 @@ class Search:
             return self._lasso(everywhere, everywhere, ~holds)
         if kind == "infinitely_often":
             return self._lasso(~holds, ~holds, everywhere)
-        seeds = ~holds & (np.arange(self.graph.size) < self.graph.starts if kind == "eventually" else premise)
+        seeds = ~holds & (
+            np.arange(self.graph.size) < self.graph.starts if kind == "eventually" else premise
+        )
         return self._lasso(seeds, self._reached(seeds, ~holds), everywhere)
 
     def unjudged(self, kind: str, holds: Mask, premise: Mask) -> Path | None:
@@ -79,12 +88,16 @@ class Search:
             return None
         way = self._way(seeds, region, inside)
         seed = int(self.graph.sources[way[0]]) if way else int(np.flatnonzero(seeds & inside)[0])
-        start = self._way(np.arange(self.graph.size) < self.graph.starts, np.ones_like(seeds), self._only(seed))
+        start = self._way(
+            np.arange(self.graph.size) < self.graph.starts, np.ones_like(seeds), self._only(seed)
+        )
         way = [*start, *way]
         entry = int(self.graph.targets[way[-1]]) if way else seed
         before, loop = self._loop(entry, inside, needed)
         steps = (*way, *before, *loop)
-        return Path(int(self.graph.sources[steps[0]]) if steps else entry, steps, len(way) + len(before))
+        return Path(
+            int(self.graph.sources[steps[0]]) if steps else entry, steps, len(way) + len(before)
+        )
 
     # --- components
 
@@ -106,8 +119,14 @@ class Search:
         component, *others = self.room
         found, before = np.full(self.graph.size, -1, np.int64), 0
         while region.any():
-            count = self.graph.code.components(self.first, self.graph.targets, region, component, *others)
-            alive, split, avoided = np.zeros(count, np.bool_), np.zeros(count, np.bool_), np.zeros_like(region)
+            count = self.graph.code.components(
+                self.first, self.graph.targets, region, component, *others
+            )
+            alive, split, avoided = (
+                np.zeros(count, np.bool_),
+                np.zeros(count, np.bool_),
+                np.zeros_like(region),
+            )
             alive[component[region & needed]] = True
             for mask, bits, strong in zip(possible, self.bits, self.strong, strict=True):
                 taken, _ = self._joined(self._conditions(bits, component), component, count)
@@ -148,7 +167,9 @@ class Search:
         first = np.flatnonzero(seeds)
         queue[: len(first)] = first
         graph = self.graph
-        return int(graph.code.nearest(self.first, graph.targets, allowed, goal, queue, len(first), parent))
+        return int(
+            graph.code.nearest(self.first, graph.targets, allowed, goal, queue, len(first), parent)
+        )
 
     def _way(self, seeds: Mask, allowed: Mask, goal: Mask) -> list[int]:
         """The steps of a shortest way from a seed to a goal."""
@@ -183,7 +204,9 @@ class Search:
 
         at = go(inside & needed)
         for condition, strong in enumerate(self.fairness.strong):
-            impossible = inside & (self.possible_beyond[condition // _WORD] >> condition % _WORD & 1 == 0)
+            impossible = inside & (
+                self.possible_beyond[condition // _WORD] >> condition % _WORD & 1 == 0
+            )
             if (impossible == inside).all():
                 continue
             visited = {entry, *(int(graph.targets[e]) for e in loop)}

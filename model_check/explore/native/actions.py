@@ -28,7 +28,12 @@ def define(writer: Writer, head: str) -> None:
     writer.depth = 1
 
 
-def write_actions(writer: Writer, prefix: str, fairness: Fairness | None = None, translator: Callable[..., ActionTranslator] | None = None) -> None:
+def write_actions(
+    writer: Writer,
+    prefix: str,
+    fairness: Fairness | None = None,
+    translator: Callable[..., ActionTranslator] | None = None,
+) -> None:
     """Write one function for each action, and `successors`, which calls them in order. The names begin with `prefix`.
 
     With `fairness`, they also write what the graph for liveness needs (`kernel.py`).
@@ -39,7 +44,9 @@ def write_actions(writer: Writer, prefix: str, fairness: Fairness | None = None,
         define(writer, f"{prefix}act_{number}_{act.name}{_STEP_SIGNATURE}")
         mark = len(writer.lines)
         writer.leaves = False
-        (translator or ActionTranslator)(writer, number, fairness.declared.get(act.name) if fairness else None).write(act)
+        (translator or ActionTranslator)(
+            writer, number, fairness.declared.get(act.name) if fairness else None
+        ).write(act)
         if writer.leaves:
             writer.lines.insert(mark, "    leaves = False")
     define(writer, f"{prefix}successors{_STEP_SIGNATURE}")
@@ -95,10 +102,21 @@ class ActionTranslator(Translator):
             with self.over(act.parameters):
                 self.writer.line(f"EV[{self.number}] += 1")
             return
-        sizes = [self.value(ir.Size(type=INT, of=d.set)) if isinstance(d, ir.SetDomain) else str(self.range_of(d)) for d in domains]
+        sizes = [
+            self.value(ir.Size(type=INT, of=d.set))
+            if isinstance(d, ir.SetDomain)
+            else str(self.range_of(d))
+            for d in domains
+        ]
         self.writer.line(f"EV[{self.number}] += {' * '.join(sizes) or 1}")
 
-    def _level(self, act: ir.Action, guards: list[list[ir.Statement]], effects: list[ir.Statement], level: int) -> None:
+    def _level(
+        self,
+        act: ir.Action,
+        guards: list[list[ir.Statement]],
+        effects: list[ir.Statement],
+        level: int,
+    ) -> None:
         self.arguments = dict(self.names)
         self._run(guards[level])
         if level == len(act.parameters):
@@ -116,7 +134,9 @@ class ActionTranslator(Translator):
         fixed = self.layout.fixed_words
         self.writer.line(f"k = notes[{ROWS}]")
         self.writer.line(f"c = notes[{WORDS}]")
-        self.writer.when(f"k + 2 >= CO.size or c + {fixed + SLACK} + n >= C.size", f"notes[{FULL}] = 1", "return")
+        self.writer.when(
+            f"k + 2 >= CO.size or c + {fixed + SLACK} + n >= C.size", f"notes[{FULL}] = 1", "return"
+        )
         self.writer.line(f"copy_words(C, c, S, o, {fixed}{' + n' if self.layout.tagged else ''})")
         self.writer.line("m = n")
         self.writer.line("th = h")
@@ -186,16 +206,23 @@ class ActionTranslator(Translator):
     def _put(self, slot: Slot, keys: list[str], value: str) -> None:
         word, shift = self.place_of(keys, slot)
         mask = (1 << slot.width) - 1
-        self.writer.line(f"C[c + {word}] = (C[c + {word}] & ~({mask} << {shift})) | ({value} << {shift})")
+        self.writer.line(
+            f"C[c + {word}] = (C[c + {word}] & ~({mask} << {shift})) | ({value} << {shift})"
+        )
 
     def _store_map(self, slot: Slot, s: ir.Store) -> None:
         assert isinstance(s.value, ir.MapComprehension)
         self._copy()
         # The new entries may depend on the old ones, so first note them all.
-        entries, binders = self.writer.local(f"np.empty({slot.count}, np.int64)", "entries"), s.value.binders
+        entries, binders = (
+            self.writer.local(f"np.empty({slot.count}, np.int64)", "entries"),
+            s.value.binders,
+        )
         with self.over(binders):
             keys = [self.names[b.name] for b in binders]
-            self.writer.line(f"{entries}[{self.index(keys, slot.variable.keys)}] = {self.code(s.value.value)}")
+            self.writer.line(
+                f"{entries}[{self.index(keys, slot.variable.keys)}] = {self.code(s.value.value)}"
+            )
         with self.over(binders):
             keys = [self.names[b.name] for b in binders]
             self._put(slot, keys, f"{entries}[{self.index(keys, slot.variable.keys)}]")
@@ -206,7 +233,12 @@ class ActionTranslator(Translator):
         """Assign to a large set. The new value may depend on the old one, so first note the members that are added or removed."""
         self._copy()
         operator, members = "", s.value
-        if isinstance(members, ir.SetOperation) and members.operator != "&" and isinstance(members.left, ir.Read) and members.left.variable == s.variable:
+        if (
+            isinstance(members, ir.SetOperation)
+            and members.operator != "&"
+            and isinstance(members.left, ir.Read)
+            and members.left.variable == s.variable
+        ):
             operator, members = members.operator, members.right
         count = self.writer.local("0", "count")
         self._collect(members, lambda member: self._keep(count, self._place_in(slot, member)))
@@ -217,7 +249,11 @@ class ActionTranslator(Translator):
 
     def _keep(self, count: str, word: str) -> None:
         """Keep a word at the far end of the successors' array, if that array and the row have room for it."""
-        self.writer.when(f"c + {self.layout.fixed_words + SLACK + 2} + m + 2 * {count} >= C.size", f"notes[{FULL}] = 1", "return")
+        self.writer.when(
+            f"c + {self.layout.fixed_words + SLACK + 2} + m + 2 * {count} >= C.size",
+            f"notes[{FULL}] = 1",
+            "return",
+        )
         self.writer.line(f"C[C.size - 1 - {count}] = {word}")
         self.writer.line(f"{count} += 1")
 
@@ -234,27 +270,37 @@ class ActionTranslator(Translator):
                 self._collect(left, each)
                 self._collect(right, each)
             case ir.SetOperation(operator=operator, left=left, right=right):
-                self._collect(left, lambda member: self._where(member, right, operator == "&", each))
+                self._collect(
+                    left, lambda member: self._where(member, right, operator == "&", each)
+                )
             case ir.Conditional(condition=condition, then=then, otherwise=otherwise):
                 with self.writer.block(f"if {self.value(condition)}:"):
                     self._collect(then, each)
                 with self.writer.block("else:"):
                     self._collect(otherwise, each)
             case ir.Read(type=SetType(of=of)):
-                binder = ir.Binder(name=self.writer.fresh("member"), type=of, domain=ir.SetDomain(set=members))
+                binder = ir.Binder(
+                    name=self.writer.fresh("member"), type=of, domain=ir.SetDomain(set=members)
+                )
                 with self.over((binder,)):
                     each(self.names[binder.name])
             case _:
-                raise NotCompilable(f"{short_path(str(members.place))}: the native engine makes large sets only from variables and comprehensions")
+                raise NotCompilable(
+                    f"{short_path(str(members.place))}: the native engine makes large sets only from variables and comprehensions"
+                )
 
-    def _where(self, member: str, others: ir.Expr, among: bool, each: Callable[[str], None]) -> None:
+    def _where(
+        self, member: str, others: ir.Expr, among: bool, each: Callable[[str], None]
+    ) -> None:
         """Visit a member if it is in another set (`among`), or if it is not."""
         with self.writer.block(f"if {'' if among else 'not '}{self.contains(others, member)}:"):
             each(member)
 
     def _clear(self, slot: Slot) -> None:
         if slot.form == "tail":
-            self.writer.line(f"m, th = tail_clear(C, c + {self.layout.fixed_words}, m, {slot.tag}, th)")
+            self.writer.line(
+                f"m, th = tail_clear(C, c + {self.layout.fixed_words}, m, {slot.tag}, th)"
+            )
         else:
             for word in range(slot.words):
                 self.writer.line(f"C[c + {slot.word + word}] = 0")
@@ -266,10 +312,14 @@ class ActionTranslator(Translator):
     def _change(self, slot: Slot, place: str, adds: bool) -> None:
         """Add a member to a large set, or remove it."""
         if slot.form == "tail":
-            self.writer.line(f"m, th = tail_{'insert' if adds else 'remove'}(C, c + {self.layout.fixed_words}, m, {place}, th)")
+            self.writer.line(
+                f"m, th = tail_{'insert' if adds else 'remove'}(C, c + {self.layout.fixed_words}, m, {place}, th)"
+            )
         else:
             bit = self.writer.local(place, "bit")
-            self.writer.line(f"C[c + {slot.word} + {bit} // {WORD_BITS}] {'|= ' if adds else '&= ~'}(1 << ({bit} % {WORD_BITS}))")
+            self.writer.line(
+                f"C[c + {slot.word} + {bit} // {WORD_BITS}] {'|= ' if adds else '&= ~'}(1 << ({bit} % {WORD_BITS}))"
+            )
 
     # --- adding and removing one member
 
@@ -300,7 +350,10 @@ def _split(act: ir.Action, labelled: bool) -> tuple[list[list[ir.Statement]], li
     """
     names = [b.name for b in act.parameters]
     # CPython evaluates nothing below a set that is empty. So an expression that may have no value, or leave the scope, must not move above such a set.
-    sure = max((i + 1 for i, b in enumerate(act.parameters) if isinstance(b.domain, ir.SetDomain)), default=0)
+    sure = max(
+        (i + 1 for i, b in enumerate(act.parameters) if isinstance(b.domain, ir.SetDomain)),
+        default=0,
+    )
     levels: list[list[ir.Statement]] = [[] for _ in range(len(names) + 1)]
     level = 0
     at_level: dict[str, int] = {}
@@ -308,9 +361,18 @@ def _split(act: ir.Action, labelled: bool) -> tuple[list[list[ir.Statement]], li
     while body and isinstance(body[0], (ir.Require, ir.Let)):
         statement = body.pop(0)
         used = {x.name for x in ir.walk(statement, into_helpers=False) if isinstance(x, ir.Name)}
-        needed = [names.index(u) + 1 for u in used if u in names] + [at_level[u] for u in used if u in at_level]
+        needed = [names.index(u) + 1 for u in used if u in names] + [
+            at_level[u] for u in used if u in at_level
+        ]
         leaves = ir.may_leave_scope(statement)
-        level = max([level, *needed, sure if leaves or ir.may_lack_value(statement) else 0, len(names) if leaves and labelled else 0])
+        level = max(
+            [
+                level,
+                *needed,
+                sure if leaves or ir.may_lack_value(statement) else 0,
+                len(names) if leaves and labelled else 0,
+            ]
+        )
         if isinstance(statement, ir.Let):
             at_level[statement.name] = level
         levels[level].append(statement)

@@ -84,7 +84,9 @@ class OnDisk:
 
     def __array__(self, dtype: None = None, copy: bool | None = None) -> npt.NDArray[Any]:
         try:
-            items = np.fromfile(self.path, self.dtype, self.count, offset=self.start * self.dtype.itemsize)
+            items = np.fromfile(
+                self.path, self.dtype, self.count, offset=self.start * self.dtype.itemsize
+            )
         except OSError as error:
             raise IonianError(f"cannot read {self.path}: {error.strerror}; try --resume") from None
         if len(items) < self.count:
@@ -154,7 +156,10 @@ def joined(chunks: list[Chunk]) -> Chunk:
     """All states in one chunk."""
     ends = np.cumsum([0, *(int(c.offsets[-1]) for c in chunks)])
     offsets = [c.offsets[:-1] + end for c, end in zip(chunks, ends, strict=False)]
-    return Chunk(np.concatenate([np.zeros(0, np.int64), *(c.rows for c in chunks)]), np.concatenate([*offsets, ends[-1:]]))
+    return Chunk(
+        np.concatenate([np.zeros(0, np.int64), *(c.rows for c in chunks)]),
+        np.concatenate([*offsets, ends[-1:]]),
+    )
 
 
 @dataclass

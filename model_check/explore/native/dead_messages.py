@@ -28,7 +28,10 @@ def tables(layout: Layout, receipts: Receipts) -> list[int]:
     found: list[int] = []
     for receipt in (r for group in receipts.values() for r in group):
         for variable, message in receipt.answers:
-            found += [names.index(variable), answer_code(layout, layout.slots[variable].member, message)]
+            found += [
+                names.index(variable),
+                answer_code(layout, layout.slots[variable].member, message),
+            ]
         found += receipt.table
     return found
 
@@ -37,7 +40,10 @@ def answer_code(layout: Layout, type_: Type, value: Any) -> int:
     """The code of a message that is given by its fields' values. For a small type, this is the message's number among all values."""
     if not isinstance(type_, RecordType):
         return values(layout.protocol, type_).index(value)
-    return sum(answer_code(layout, t, v) << layout.field_shift(type_, name)[0] for (name, t), v in zip(type_.fields, value, strict=True))
+    return sum(
+        answer_code(layout, t, v) << layout.field_shift(type_, name)[0]
+        for (name, t), v in zip(type_.fields, value, strict=True)
+    )
 
 
 def write_forgetting(writer: Writer, receipts: Receipts, others: Receipts | None = None) -> None:
@@ -62,7 +68,12 @@ class _Gone:
     """Writes the body of `gone_VARIABLE(x, S, o, n, notes)`: whether the message with code x is dead."""
 
     def __init__(self, writer: Writer, variable: str, receipts: Receipts) -> None:
-        self.writer, self.layout, self.variable, self.receipts = writer, writer.layout, variable, receipts
+        self.writer, self.layout, self.variable, self.receipts = (
+            writer,
+            writer.layout,
+            variable,
+            receipts,
+        )
         self.translator = Translator(writer, Row("S", "o", "n"))
 
     def write(self, receipt: Receipt, offset: int, level: int = 0) -> None:
@@ -98,7 +109,13 @@ class _Gone:
         """The digits of the place in the table."""
         found = [self._named(p, receipt) for p in (*receipt.parameters, *receipt.fields)]
         for variable, keys in receipt.cells:
-            found.append(self.translator.entry(self.translator.now, self.layout.slots[variable], [self._named(k, receipt) for k in keys]))
+            found.append(
+                self.translator.entry(
+                    self.translator.now,
+                    self.layout.slots[variable],
+                    [self._named(k, receipt) for k in keys],
+                )
+            )
         return found
 
     def _named(self, free: Free, receipt: Receipt) -> str:
@@ -117,7 +134,9 @@ def _take_out(writer: Writer, slot: Slot) -> None:
         writer.line("k = 0")
         with writer.block("for j in range(m):"):
             writer.line(f"w = C[c + {fixed} + j]")
-            with writer.block(f"if w >> {TAG_SHIFT} == {slot.tag} and {gone}(w & {(1 << TAG_SHIFT) - 1}, C, c, m, notes):"):
+            with writer.block(
+                f"if w >> {TAG_SHIFT} == {slot.tag} and {gone}(w & {(1 << TAG_SHIFT) - 1}, C, c, m, notes):"
+            ):
                 writer.line("th -= mix(w)")
             with writer.block("else:"):
                 writer.line(f"C[c + {fixed} + k] = w")
@@ -127,12 +146,18 @@ def _take_out(writer: Writer, slot: Slot) -> None:
     translator = Translator(writer, Row("C", "c", "m"))
     mask = (1 << (slot.count if slot.form == "bits" else slot.width)) - 1
     for word in range(slot.words if slot.form == "bits" else 1):
-        held = f"C[c + {slot.word + word}]" if slot.form == "bits" else f"(C[c + {slot.word}] >> {slot.shift}) & {mask}"
+        held = (
+            f"C[c + {slot.word + word}]"
+            if slot.form == "bits"
+            else f"(C[c + {slot.word}] >> {slot.shift}) & {mask}"
+        )
         shift = 0 if slot.form == "bits" else slot.shift
         writer.line(f"w = {held}")
         with writer.block("while w != 0:"):
             writer.line("r = lowest_bit(w)")
             writer.line("w &= w - 1")
             rank = f"(r + {word * WORD_BITS})" if word else "r"
-            with writer.block(f"if {gone}({translator.unrank(slot.member, rank)}, C, c, m, notes):"):
+            with writer.block(
+                f"if {gone}({translator.unrank(slot.member, rank)}, C, c, m, notes):"
+            ):
                 writer.line(f"C[c + {slot.word + word}] &= ~(1 << (r + {shift}))")

@@ -49,7 +49,9 @@ def generating() -> Iterator[None]:
     except (IonianError, MemoryError):
         raise
     except Exception as error:
-        raise NotCompilable(f"the native engine cannot compile this spec ({type(error).__name__})") from error
+        raise NotCompilable(
+            f"the native engine cannot compile this spec ({type(error).__name__})"
+        ) from error
 
 
 class Engine:
@@ -62,7 +64,9 @@ class Engine:
     """Whether fingerprints have 96 bits."""
     program_class = Program
 
-    def __init__(self, protocol: Protocol, options: Options, fairness: Fairness | None = None) -> None:
+    def __init__(
+        self, protocol: Protocol, options: Options, fairness: Fairness | None = None
+    ) -> None:
         self.protocol, self.options = protocol, options
         with generating():
             self.layout = Layout(protocol)
@@ -88,10 +92,18 @@ class Engine:
 
         chosen = self.options.properties
         return (
-            mask([rule for rule, _ in self.protocol.ir.rules], lambda r: r in self.protocol.without),
-            mask(self.program.state_names, lambda p: chosen is None or p in chosen) | self.options.deadlock << SWITCHES,
-            mask([p.name for p in self.program.action_properties], lambda p: chosen is None or p in chosen),
-            mask([c.name for c in self.program.constraints], lambda c: c in self.options.constraints),
+            mask(
+                [rule for rule, _ in self.protocol.ir.rules], lambda r: r in self.protocol.without
+            ),
+            mask(self.program.state_names, lambda p: chosen is None or p in chosen)
+            | self.options.deadlock << SWITCHES,
+            mask(
+                [p.name for p in self.program.action_properties],
+                lambda p: chosen is None or p in chosen,
+            ),
+            mask(
+                [c.name for c in self.program.constraints], lambda c: c in self.options.constraints
+            ),
         )
 
     def notes_of_its_own(self) -> Words:
@@ -116,7 +128,9 @@ class Engine:
         if not all(well_typed(self.protocol, state) for state in states):
             raise NotCompilable("a first state has a value outside the scope")
         rows = [self.layout.pack(s) for s in states]
-        return np.array([w for r in rows for w in r], np.int64), np.cumsum([0, *map(len, rows)], dtype=np.int64)
+        return np.array([w for r in rows for w in r], np.int64), np.cumsum(
+            [0, *map(len, rows)], dtype=np.int64
+        )
 
     def state_of(self, row: Words) -> State:
         """The state of a row."""
@@ -126,9 +140,21 @@ class Engine:
         """The first violation in the notes: its place (parent << 16 | position of the step) and the property. Steps come before states."""
         found: list[tuple[int, int, str]] = []
         if notes[kernel.STEP_BAD] != kernel.NONE:
-            found.append((int(notes[kernel.STEP_BAD]) >> 24, 0, self.program.step_names[notes[kernel.STEP_PROPERTY]]))
+            found.append(
+                (
+                    int(notes[kernel.STEP_BAD]) >> 24,
+                    0,
+                    self.program.step_names[notes[kernel.STEP_PROPERTY]],
+                )
+            )
         if notes[kernel.STATE_BAD] != kernel.NONE:
-            found.append((int(notes[kernel.STATE_BAD]) >> 24, 1, self.program.state_names[notes[kernel.STATE_PROPERTY]]))
+            found.append(
+                (
+                    int(notes[kernel.STATE_BAD]) >> 24,
+                    1,
+                    self.program.state_names[notes[kernel.STATE_PROPERTY]],
+                )
+            )
         if not found:
             return None
         where, _, name = min(found)
@@ -137,11 +163,20 @@ class Engine:
     def refuse_many_steps(self, notes: Words) -> None:
         """Raise ScopeError if a state has more steps than positions can number."""
         if notes[kernel.POSITION] > kernel.MOST_SUCCESSORS:
-            raise NotCompilable(f"a state has more than {kernel.MOST_SUCCESSORS:,} enabled steps, the most for the native engine")
+            raise NotCompilable(
+                f"a state has more than {kernel.MOST_SUCCESSORS:,} enabled steps, the most for the native engine"
+            )
 
     def interpret(self, states: tuple[State, ...], depth: int) -> None:
         """Run the interpreter from some states. It raises SpecError at the first expression without a value."""
-        plain = replace(self.options, start=states, max_depth=depth, symmetry=False, max_memory=None, progress=None)
+        plain = replace(
+            self.options,
+            start=states,
+            max_depth=depth,
+            symmetry=False,
+            max_memory=None,
+            progress=None,
+        )
         if plain.cover:
             plain = replace(plain, eager=False, cover=False)
         interpreter.explore(self.protocol, plain)
@@ -149,19 +184,31 @@ class Engine:
     def undefined(self, notes: Words, state: State) -> IonianError:
         """The error for an expression without a value that CPython did not find."""
         place = self.program.places[int(notes[kernel.UNDEFINED]) - 1]
-        return NotCompilable(f"{short_path(str(place))}: the native engine finds no value here, but CPython does")
+        return NotCompilable(
+            f"{short_path(str(place))}: the native engine finds no value here, but CPython does"
+        )
 
     def witnesses(self, reached: Words) -> dict[str, int | None]:
         """The least depth at which each witness was reached, by name."""
-        return {w.name: None if depth == kernel.NEVER else int(depth) for w, depth in zip(self.program.witnesses, reached, strict=True)}
+        return {
+            w.name: None if depth == kernel.NEVER else int(depth)
+            for w, depth in zip(self.program.witnesses, reached, strict=True)
+        }
 
     def left_scope(self, evaluated: Words) -> set[str]:
         """The actions that would have left the scope somewhere."""
-        return {name for name, left in zip(self.actions, evaluated[len(self.actions) :], strict=False) if left}
+        return {
+            name
+            for name, left in zip(self.actions, evaluated[len(self.actions) :], strict=False)
+            if left
+        }
 
     def coverage(self, evaluated: Words, enabled: Words, new: Words) -> dict[str, ActionCoverage]:
         """The counts of each action, by name."""
-        return {name: ActionCoverage(int(evaluated[i]), int(enabled[i]), int(new[i])) for i, name in enumerate(self.actions)}
+        return {
+            name: ActionCoverage(int(evaluated[i]), int(enabled[i]), int(new[i]))
+            for i, name in enumerate(self.actions)
+        }
 
 
 def _stop(of_workers: WeakValueDictionary[int, Words]) -> None:
@@ -183,7 +230,10 @@ class BatchLimit:
     def took(self, states: int, seconds: float) -> None:
         """Choose the next number from the time of the last states. It grows at most fourfold, because the next states may take longer."""
         if states:
-            self.size = max(1, min(self.most, 4 * self.size, int(states * PROGRESS_SECONDS / max(seconds, 1e-6))))
+            self.size = max(
+                1,
+                min(self.most, 4 * self.size, int(states * PROGRESS_SECONDS / max(seconds, 1e-6))),
+            )
 
 
 class Places:
@@ -197,7 +247,10 @@ class Places:
     def release(self, low: int, high: int) -> None:
         """Give the whole pages among the places low..high-1 back to the system. Their fingerprints are lost."""
         if sys.platform != "win32":
-            start, end = -(-self.width * low // mmap.PAGESIZE) * mmap.PAGESIZE, self.width * high // mmap.PAGESIZE * mmap.PAGESIZE
+            start, end = (
+                -(-self.width * low // mmap.PAGESIZE) * mmap.PAGESIZE,
+                self.width * high // mmap.PAGESIZE * mmap.PAGESIZE,
+            )
             if start < end:
                 self.pages.madvise(mmap.MADV_DONTNEED, start, end - start)
 
@@ -215,7 +268,9 @@ class Table:
         """The fingerprints of all shards, with 0 in empty places."""
         return self.places.prints
 
-    def room_for(self, more: int, run: Callable[[Callable[[int], None]], None] | None = None) -> None:
+    def room_for(
+        self, more: int, run: Callable[[Callable[[int], None]], None] | None = None
+    ) -> None:
         """Grow all shards together until `more` fingerprints certainly fit. `run` moves the shards side by side."""
         old_size, size = self.shard_size, self._size_for(more)
         if size == old_size:
@@ -281,7 +336,9 @@ def doubled(array: npt.NDArray[Any]) -> npt.NDArray[Any]:
     return np.concatenate([array, np.zeros_like(array)])
 
 
-def source(protocol: Protocol, symmetry: bool = False, eager: bool = False, cover: bool = False) -> str:
+def source(
+    protocol: Protocol, symmetry: bool = False, eager: bool = False, cover: bool = False
+) -> str:
     """The generated program of a search, as `--print-code` shows it."""
     with generating():
         options = Options(symmetry=symmetry, eager=eager or cover, cover=cover)

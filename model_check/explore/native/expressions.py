@@ -42,7 +42,9 @@ class Translator(Values):
         name = self.writer.local("0", "map")
         # The binders go through the keys in order, and the first entry stands highest.
         with self.over(e.binders):
-            self.writer.line(f"{name} = {name} << {self.layout.width(e.value.type)} | {self.code(e.value)}")
+            self.writer.line(
+                f"{name} = {name} << {self.layout.width(e.value.type)} | {self.code(e.value)}"
+            )
         return name
 
     # --- quantifiers
@@ -52,9 +54,15 @@ class Translator(Values):
             return self.value(test)
         if e.operator == "all":
             # As "not any not": so there is only one form to translate and to make fast.
-            negated = ir.Quantifier(type=BOOL, operator="any", binders=e.binders, body=negation(e.body), place=e.place)
+            negated = ir.Quantifier(
+                type=BOOL, operator="any", binders=e.binders, body=negation(e.body), place=e.place
+            )
             return f"(not {self._Quantifier(negated)})"
-        tests = by_field(e.binders[0], e.body) if len(e.binders) == 1 and self._in_masks(e.binders[0].domain) else None
+        tests = (
+            by_field(e.binders[0], e.body)
+            if len(e.binders) == 1 and self._in_masks(e.binders[0].domain)
+            else None
+        )
         # The tables have no row for an element beyond the scope.
         if tests and not any(beyond_scope(self.layout, wanted) for _, wanted in tests.given):
             return self._any_by_field(tests)
@@ -65,12 +73,20 @@ class Translator(Values):
 
     def _in_masks(self, domain: ir.Domain) -> bool:
         """Whether a domain is a set variable that is stored as bit masks."""
-        return isinstance(domain, ir.SetDomain) and isinstance(domain.set, ir.Read) and self.layout.slots[domain.set.variable].form != "tail"
+        return (
+            isinstance(domain, ir.SetDomain)
+            and isinstance(domain.set, ir.Read)
+            and self.layout.slots[domain.set.variable].form != "tail"
+        )
 
     def _any_by_field(self, tests: ByField) -> str:
         """`any` over a set of records, some of whose fields are given: masks select the members with these fields."""
         binder = tests.binder
-        assert isinstance(binder.domain, ir.SetDomain) and isinstance(binder.domain.set, ir.Read) and isinstance(binder.type, RecordType)
+        assert (
+            isinstance(binder.domain, ir.SetDomain)
+            and isinstance(binder.domain.set, ir.Read)
+            and isinstance(binder.type, RecordType)
+        )
         slot, row = self.layout.slots[binder.domain.set.variable], self.row(binder.domain.set)
         words = slot.words if slot.form == "bits" else 1
         picks = []
@@ -80,8 +96,16 @@ class Translator(Values):
             picks.append((self._field_masks(binder.type, name, words), rank))
         masks = []
         for word in range(words):
-            source = f"{row.array}[{row.offset} + {slot.word + word}]" if slot.form == "bits" else self.value(binder.domain.set)
-            masks.append(" & ".join([source, *(f"{table}[{rank} * {words} + {word}]" for table, rank in picks)]))
+            source = (
+                f"{row.array}[{row.offset} + {slot.word + word}]"
+                if slot.form == "bits"
+                else self.value(binder.domain.set)
+            )
+            masks.append(
+                " & ".join(
+                    [source, *(f"{table}[{rank} * {words} + {word}]" for table, rank in picks)]
+                )
+            )
         if not tests.rest:
             return "(" + " or ".join(f"({mask}) != 0" for mask in masks) + ")"
         return self._any_of_masks(binder, masks, tests.rest)
@@ -93,10 +117,16 @@ class Translator(Values):
         self.names[binder.name] = local
         for word, source in enumerate(masks):
             mask = self.writer.fresh("mask")
-            self.writer.line(f"{mask} = 0 if {found} else {source}" if word else f"{mask} = {source}")
+            self.writer.line(
+                f"{mask} = 0 if {found} else {source}" if word else f"{mask} = {source}"
+            )
             with self.writer.loop(f"while {mask} != 0:"):
                 self._next_member(binder.type, local, mask, word * WORD_BITS)
-                test = ir.Junction(type=BOOL, operator="and", operands=rest) if len(rest) > 1 else rest[0]
+                test = (
+                    ir.Junction(type=BOOL, operator="and", operands=rest)
+                    if len(rest) > 1
+                    else rest[0]
+                )
                 self.writer.when(self.value(test), f"{found} = True", "break")
         return found
 
@@ -115,8 +145,13 @@ class Translator(Values):
         if (type_, field) not in self.writer.field_masks:
             rows = [0] * (count * words)
             for member in range(members):
-                code = self.layout.unrank(type_, member) >> shift & (1 << self.layout.width(field_type)) - 1
-                rows[self.layout.rank(field_type, code) * words + member // WORD_BITS] |= 1 << member % WORD_BITS
+                code = (
+                    self.layout.unrank(type_, member) >> shift
+                    & (1 << self.layout.width(field_type)) - 1
+                )
+                rows[self.layout.rank(field_type, code) * words + member // WORD_BITS] |= (
+                    1 << member % WORD_BITS
+                )
             self.writer.field_masks[type_, field] = self.writer.table(name, rows)
         return self.writer.field_masks[type_, field]
 
@@ -168,7 +203,9 @@ class Translator(Values):
             if self.writer.may_stop:
                 self.writer.when("read_anew(notes, UNDEFINED) == STOPPED", "break")
             if isinstance(binder.domain, ir.QuorumDomain):
-                table = self.writer.table(f"QUORUMS_{binder.domain.sort.name}", self.quorum_masks(binder.domain.sort))
+                table = self.writer.table(
+                    f"QUORUMS_{binder.domain.sort.name}", self.quorum_masks(binder.domain.sort)
+                )
                 self.writer.line(f"{local} = {table}[{local}]")
             yield
 
@@ -205,7 +242,10 @@ class Translator(Values):
                 self.writer.line(f"{local} = {bits(word, 0, TAG_SHIFT)}")
                 yield
             return
-        word, mask = self.writer.local("0", "w"), self.writer.local(f"{row.array}[{row.offset} + {slot.word}]", "mask")
+        word, mask = (
+            self.writer.local("0", "w"),
+            self.writer.local(f"{row.array}[{row.offset} + {slot.word}]", "mask"),
+        )
         with loop("while True:"):
             with self.writer.block(f"while {mask} == 0 and {word} < {slot.words - 1}:"):
                 self.writer.line(f"{word} += 1")

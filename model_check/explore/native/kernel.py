@@ -28,11 +28,24 @@ from typing import Any
 
 import numpy as np
 
-from model_check.explore.native.runtime import copy_words, extra_at, holds_print, home, insert_print, prefetch, print_at, put_print, shard_of, tail_hash_of
+from model_check.explore.native.runtime import (
+    copy_words,
+    extra_at,
+    holds_print,
+    home,
+    insert_print,
+    prefetch,
+    print_at,
+    put_print,
+    shard_of,
+    tail_hash_of,
+)
 
 # Positions in `notes`. The first two count the rows of the batch and their words.
 ROWS, WORDS, POSITION, UNDEFINED, FULL, FOUND, FOUND_END, GENERATED = range(8)
-STEP_BAD, STEP_PROPERTY, STATE_BAD, STATE_PROPERTY, NEXT_PARENT, ACCEPTED, READ_AHEAD, EDGES = range(8, 16)
+STEP_BAD, STEP_PROPERTY, STATE_BAD, STATE_PROPERTY, NEXT_PARENT, ACCEPTED, READ_AHEAD, EDGES = (
+    range(8, 16)
+)
 REMOVED_RULES, WANTED_STATES, WANTED_STEPS, WANTED_CONSTRAINTS = range(16, 20)
 NOTES = 20
 MOSTLY_NEW = ACCEPTED
@@ -82,7 +95,9 @@ def forget_dead(rows, start, tail, first, cand, cand_at, cand_tail, cand_meta, n
         if not same_rows(rows, start, FIXED_WORDS + tail, cand, at, length):
             left, cand_tail[k] = forget(cand, at, length - FIXED_WORDS, cand_tail[k], notes)
             length = FIXED_WORDS + left
-            if only_sends(rows, start, tail, cand, at, left) and not same_rows(rows, start, FIXED_WORDS + tail, cand, at, length):
+            if only_sends(rows, start, tail, cand, at, left) and not same_rows(
+                rows, start, FIXED_WORDS + tail, cand, at, length
+            ):
                 send_first(first, k, length, cand, cand_at, cand_tail, cand_meta, notes)
                 return
         if end != at:
@@ -106,7 +121,9 @@ def send_first(first, k, length, cand, cand_at, cand_tail, cand_meta, notes):
     notes[WORDS] = to + length
 
 
-def generate(frontier, offsets, parent, high, cand, cand_at, cand_tail, cand_meta, notes, evaluated, saved):
+def generate(
+    frontier, offsets, parent, high, cand, cand_at, cand_tail, cand_meta, notes, evaluated, saved
+):
     """Generate the successors of the states from `parent` on, until the batch is full. Returns the first state that is not finished.
 
     The search stops early at a state if the buffers are too small (`notes[FULL]`), if an expression has no value (`notes[UNDEFINED]`), or if
@@ -126,7 +143,19 @@ def generate(frontier, offsets, parent, high, cand, cand_at, cand_tail, cand_met
             notes[POSITION] = 0
             copy_words(saved, actions, evaluated, 0, actions)
             tail_hash = tail_hash_of(frontier, start + FIXED_WORDS, tail)
-            successors(frontier, start, tail, tail_hash, parent, cand, cand_at, cand_tail, cand_meta, notes, evaluated)
+            successors(
+                frontier,
+                start,
+                tail,
+                tail_hash,
+                parent,
+                cand,
+                cand_at,
+                cand_tail,
+                cand_meta,
+                notes,
+                evaluated,
+            )
             if notes[FULL] != 0:
                 notes[ROWS], notes[WORDS] = count_before, end_before
                 for j in range(actions):
@@ -135,7 +164,9 @@ def generate(frontier, offsets, parent, high, cand, cand_at, cand_tail, cand_met
             if notes[POSITION] == 0:
                 note_end(frontier, start, tail, parent, notes, evaluated)
             if EAGER:
-                forget_dead(frontier, start, tail, count_before, cand, cand_at, cand_tail, cand_meta, notes)
+                forget_dead(
+                    frontier, start, tail, count_before, cand, cand_at, cand_tail, cand_meta, notes
+                )
         if notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
             return parent
         parent += 1
@@ -152,7 +183,14 @@ def same_states(a, a_start, a_length, b, b_start, b_length):
     difference = 0
     for j in range(FIXED_WORDS):
         difference |= a[a_start + j] ^ b[b_start + j]
-    return difference == 0 and same_rows(a, a_start + FIXED_WORDS, a_length - FIXED_WORDS, b, b_start + FIXED_WORDS, b_length - FIXED_WORDS)
+    return difference == 0 and same_rows(
+        a,
+        a_start + FIXED_WORDS,
+        a_length - FIXED_WORDS,
+        b,
+        b_start + FIXED_WORDS,
+        b_length - FIXED_WORDS,
+    )
 
 
 def same_rows(a, a_start, a_length, b, b_start, b_length):
@@ -187,7 +225,9 @@ def examine(rows, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, 
         same = same_states(rows, start, before, cand, at, length)
         # All steps of a state that change nothing are equal, so check only one of them.
         if STEP_PROPERTIES and not (same and idle == parent):
-            bad = check_step(rows, start, before - FIXED_WORDS, cand, at, length - FIXED_WORDS, notes, seen)
+            bad = check_step(
+                rows, start, before - FIXED_WORDS, cand, at, length - FIXED_WORDS, notes, seen
+            )
             if notes[UNDEFINED] != 0:
                 notes[NEXT_PARENT] = parent
                 return
@@ -213,7 +253,9 @@ def add_edge(edges, notes, meta, mark):
 def read_ahead(prints, low, high, table, shards, shard_size):
     """Ask for the places of some fingerprints, and for those after them. These loads do not wait for each other."""
     for k in range(low, high):
-        place = (shard_of(prints[k], shards) * shard_size + home(prints[k], shard_size)) * (1 + 2 * WIDE)
+        place = (shard_of(prints[k], shards) * shard_size + home(prints[k], shard_size)) * (
+            1 + 2 * WIDE
+        )
         prefetch(table, place)
         prefetch(table, place + 8)
 
@@ -230,17 +272,47 @@ def not_recent(cand, cand_at, cand_tail, low, high, recent, rows, marks, extras)
             extra = extra_of(cand, cand_at[k], length_at(cand_at, k) - FIXED_WORDS)
         spot = home(mark, recent.size // (1 + 2 * WIDE))
         rows[count], marks[count], extras[count] = k, mark, extra
-        count += int(mark != 0) & int((print_at(recent, spot, WIDE) ^ mark) | (extra_at(recent, spot, WIDE) ^ extra) != 0)
+        count += int(mark != 0) & int(
+            (print_at(recent, spot, WIDE) ^ mark) | (extra_at(recent, spot, WIDE) ^ extra) != 0
+        )
         put_print(recent, spot, mark, extra, WIDE)
     return count
 
 
-def keep_unknown(cand, cand_at, cand_tail, cand_meta, found, found_at, found_print, found_meta, recent, table, shards, shard_size, notes):
+def keep_unknown(
+    cand,
+    cand_at,
+    cand_tail,
+    cand_meta,
+    found,
+    found_at,
+    found_print,
+    found_meta,
+    recent,
+    table,
+    shards,
+    shard_size,
+    notes,
+):
     """Copy the states of a batch that may be new to `found`. A single worker also enters them into the table; several do that in `claim`."""
-    rows, marks, extras = np.empty(AHEAD, np.int64), np.empty(AHEAD, np.uint64), np.empty(AHEAD, np.uint64)
+    rows, marks, extras = (
+        np.empty(AHEAD, np.int64),
+        np.empty(AHEAD, np.uint64),
+        np.empty(AHEAD, np.uint64),
+    )
     looks = shards == 1 or notes[MOSTLY_NEW] == 0
     for low in range(0, notes[ROWS], AHEAD):
-        count = not_recent(cand, cand_at, cand_tail, low, min(low + AHEAD, notes[ROWS]), recent, rows, marks, extras)
+        count = not_recent(
+            cand,
+            cand_at,
+            cand_tail,
+            low,
+            min(low + AHEAD, notes[ROWS]),
+            recent,
+            rows,
+            marks,
+            extras,
+        )
         if looks:
             read_ahead(marks, 0, count, table, shards, shard_size)
         for i in range(count):
@@ -248,7 +320,9 @@ def keep_unknown(cand, cand_at, cand_tail, cand_meta, found, found_at, found_pri
             if shards == 1:
                 known = not insert_print(table, 0, shard_size, mark, extra, WIDE)
             else:
-                known = looks and holds_print(table, shard_of(mark, shards), shard_size, mark, extra, WIDE)
+                known = looks and holds_print(
+                    table, shard_of(mark, shards), shard_size, mark, extra, WIDE
+                )
             if not known:
                 number, end, length = notes[FOUND], notes[FOUND_END], length_at(cand_at, k)
                 copy_words(found, end, cand, cand_at[k], length)
@@ -267,13 +341,32 @@ def expand(
     parent = low
     while parent < high:
         first = parent
-        parent = generate(frontier, offsets, first, high, cand, cand_at, cand_tail, cand_meta, notes, evaluated, saved)
+        parent = generate(
+            frontier,
+            offsets,
+            first,
+            high,
+            cand,
+            cand_at,
+            cand_tail,
+            cand_meta,
+            notes,
+            evaluated,
+            saved,
+        )
         if notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
             notes[NEXT_PARENT] = parent
             return
         count = notes[ROWS]
-        crowded = notes[FOUND] + count + 1 >= found_at.size or notes[FOUND_END] + notes[WORDS] + 64 >= found.size
-        if crowded or (GRAPH and notes[EDGES] + 2 * count > edges.size) or (parent == first and notes[FULL] != 0):
+        crowded = (
+            notes[FOUND] + count + 1 >= found_at.size
+            or notes[FOUND_END] + notes[WORDS] + 64 >= found.size
+        )
+        if (
+            crowded
+            or (GRAPH and notes[EDGES] + 2 * count > edges.size)
+            or (parent == first and notes[FULL] != 0)
+        ):
             notes[NEXT_PARENT] = first
             notes[FULL] = 1
             for j in range(evaluated.size):
@@ -283,7 +376,21 @@ def expand(
         examine(frontier, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, seen, edges)
         if notes[UNDEFINED] != 0:
             return
-        keep_unknown(cand, cand_at, cand_tail, cand_meta, found, found_at, found_print, found_meta, recent, table, shards, shard_size, notes)
+        keep_unknown(
+            cand,
+            cand_at,
+            cand_tail,
+            cand_meta,
+            found,
+            found_at,
+            found_print,
+            found_meta,
+            recent,
+            table,
+            shards,
+            shard_size,
+            notes,
+        )
     notes[NEXT_PARENT] = high
 
 
@@ -304,14 +411,18 @@ def claim(found_print, accepted, count, table, shard, shards, shard_size, own, o
             mine += np.int64(shard_of(mark, shards) == shard)
         read_ahead(own_print, 0, mine, table, shards, shard_size)
         for j in range(mine):
-            new = insert_print(table, shard, shard_size, own_print[j], extra_at(found_print, own[j], WIDE), WIDE)
+            new = insert_print(
+                table, shard, shard_size, own_print[j], extra_at(found_print, own[j], WIDE), WIDE
+            )
             # Write seldom: all workers share these lines of the cache.
             if accepted[own[j]] != new:
                 accepted[own[j]] = new
         low = high
 
 
-def absorb(found, found_at, found_meta, accepted, count, low, children, positions, notes, new, seen):
+def absorb(
+    found, found_at, found_meta, accepted, count, low, children, positions, notes, new, seen
+):
     """Phase 3: check the accepted states, and move their rows together. Also count the children of each parent."""
     kept = 0
     for k in range(count):
@@ -344,7 +455,9 @@ def enter(rows, offsets, count, table, shards, shard_size, accepted, meta):
         start = offsets[k]
         tail = offsets[k + 1] - start - FIXED_WORDS
         mark = print_of(rows, start, tail, tail_hash_of(rows, start + FIXED_WORDS, tail))
-        accepted[k] = insert_print(table, shard_of(mark, shards), shard_size, mark, extra_of(rows, start, tail), WIDE)
+        accepted[k] = insert_print(
+            table, shard_of(mark, shards), shard_size, mark, extra_of(rows, start, tail), WIDE
+        )
         meta[k] = k << 24
 
 

@@ -13,7 +13,15 @@ import numpy.typing as npt
 from model_check.explore import memory
 from model_check.explore.contract import Options
 from model_check.explore.native import kernel
-from model_check.explore.native.chunks import FINGERPRINT, Chunk, Fingerprints, Marks, OnDisk, Positions, Spilled
+from model_check.explore.native.chunks import (
+    FINGERPRINT,
+    Chunk,
+    Fingerprints,
+    Marks,
+    OnDisk,
+    Positions,
+    Spilled,
+)
 from model_check.explore.native.explorer import Buffers, Explorer
 from model_check.explore.native.saved import Draft, writing
 from model_check.explore.native.visited import Visited
@@ -33,9 +41,15 @@ class Found:
 
     def without(self, known: Marks) -> None:
         """Take out states that are not new after all."""
-        parents = np.searchsorted(np.cumsum(self.children, dtype=np.int64), np.flatnonzero(known), "right")
+        parents = np.searchsorted(
+            np.cumsum(self.children, dtype=np.int64), np.flatnonzero(known), "right"
+        )
         self.children -= np.bincount(parents, minlength=len(self.children)).astype(np.uint16)
-        self.positions, self.actions, self.known = self.positions[~known], self.actions[~known], known
+        self.positions, self.actions, self.known = (
+            self.positions[~known],
+            self.actions[~known],
+            known,
+        )
         if self.rows is not None:
             self.rows = self.rows.without(known) if len(self.actions) else None
 
@@ -65,7 +79,9 @@ class LateExplorer(Explorer):
         last = Found(children, b.positions[:kept].copy(), actions, fingerprints, found)
         if found is not None and self.options.save and memory.held() > self.memory_limit // 3:
             last.fingerprints = self._spill(fingerprints)
-            last.rows = Spilled(self._spill(found.rows), self._spill(np.diff(found.offsets).astype(np.int32)))
+            last.rows = Spilled(
+                self._spill(found.rows), self._spill(np.diff(found.offsets).astype(np.int32))
+            )
         self.found.append(last)
 
     def _spill(self, array: npt.NDArray[Any]) -> OnDisk:
@@ -89,16 +105,25 @@ class LateExplorer(Explorer):
         for found, old in zip(self.found, known, strict=True):
             if old.any():
                 self.outcome.distinct_states -= int(np.count_nonzero(old))
-                self.totals["new"] -= np.bincount(found.actions[old], minlength=len(self.totals["new"]))
+                self.totals["new"] -= np.bincount(
+                    found.actions[old], minlength=len(self.totals["new"])
+                )
                 found.without(old)
 
     def write_level(self, draft: Draft, fingerprints: Iterable[Fingerprints]) -> Draft:
         """Add fingerprints, and the links of the states found, to a checkpoint."""
-        return draft.extended(fingerprints=fingerprints, children=(f.children for f in self.found), positions=(f.positions for f in self.found))
+        return draft.extended(
+            fingerprints=fingerprints,
+            children=(f.children for f in self.found),
+            positions=(f.positions for f in self.found),
+        )
 
     def end_level(self) -> None:
         """Make the states that are left the next level."""
-        self.following, self.found = [found.rows for found in self.found if found.rows is not None], []
+        self.following, self.found = (
+            [found.rows for found in self.found if found.rows is not None],
+            [],
+        )
         super().end_level()
 
 

@@ -94,7 +94,9 @@ class Layout:
         self._place()
 
     def _too_large(self, found: str) -> ScopeError:
-        return NotCompilable(f"{self.protocol.ir.name} at {self.protocol.scope} is too large for the native engine: {found}")
+        return NotCompilable(
+            f"{self.protocol.ir.name} at {self.protocol.scope} is too large for the native engine: {found}"
+        )
 
     # --- sizes of types
 
@@ -112,7 +114,11 @@ class Layout:
 
     def parts(self, type_: RecordType | MapType) -> list[tuple[int, Type]]:
         """The lowest bit and the type of each field of a record, or of each entry of a map. The first one stands highest."""
-        types = [t for _, t in type_.fields] if isinstance(type_, RecordType) else [type_.value] * self.entries(type_)
+        types = (
+            [t for _, t in type_.fields]
+            if isinstance(type_, RecordType)
+            else [type_.value] * self.entries(type_)
+        )
         widths = list(map(self.width, types))
         return [(sum(widths[i + 1 :]), t) for i, t in enumerate(types)]
 
@@ -125,7 +131,9 @@ class Layout:
                 return sum(self.greatest(t) << shift for shift, t in self.parts(type_))
             case SetType(of=of):
                 if not 0 < self.values(of) <= MASK_LIMIT:
-                    raise self._too_large(f"a value of type {type_} has too many possible members for a word")
+                    raise self._too_large(
+                        f"a value of type {type_} has too many possible members for a word"
+                    )
                 return (1 << self.values(of)) - 1
             case SeqType() | WindowType():
                 return (1 << self.width(type_)) - 1
@@ -146,7 +154,9 @@ class Layout:
             case _:
                 bits = self.greatest(type_).bit_length()
         if bits > WORD_BITS:
-            raise self._too_large(f"a value of type {type_} needs {bits} bits, a word has {WORD_BITS}")
+            raise self._too_large(
+                f"a value of type {type_} needs {bits} bits, a word has {WORD_BITS}"
+            )
         return bits
 
     def values(self, type_: Type) -> int:
@@ -209,7 +219,9 @@ class Layout:
                 # Tags begin at 1: the hash of a tail is a sum, so the word 0 would not change it.
                 self.slots[slot.variable.name] = replace(slot, tag=len(self.tagged) + 1)
             elif slot.width * slot.count > WORD_BITS:
-                self.slots[slot.variable.name] = replace(slot, word=self.fixed_words, per_word=WORD_BITS // slot.width)
+                self.slots[slot.variable.name] = replace(
+                    slot, word=self.fixed_words, per_word=WORD_BITS // slot.width
+                )
                 self.fixed_words += self.slots[slot.variable.name].words
             else:
                 shared.append(slot)
@@ -223,7 +235,9 @@ class Layout:
             index = next((i for i, u in enumerate(used) if u + bits <= WORD_BITS), len(used))
             if index == len(used):
                 used.append(0)
-            self.slots[slot.variable.name] = replace(slot, word=self.fixed_words + index, shift=used[index])
+            self.slots[slot.variable.name] = replace(
+                slot, word=self.fixed_words + index, shift=used[index]
+            )
             used[index] += bits
         self.fixed_words += len(used)
 
@@ -232,11 +246,18 @@ class Layout:
         match variable.type:
             case SetType(of=of) if not 0 < self.values(of) <= BITSET_LIMIT:
                 if self.width(of) > TAG_SHIFT:
-                    raise self._too_large(f"a member of `{variable.name}` needs more than {TAG_SHIFT} bits")
+                    raise self._too_large(
+                        f"a member of `{variable.name}` needs more than {TAG_SHIFT} bits"
+                    )
                 return Slot(variable, "tail")
             case SetType(of=of) if self.values(of) > MASK_LIMIT:
                 return Slot(variable, "bits", width=1, count=self.values(of))
-        return Slot(variable, "fields", width=max(1, self.width(variable.value_type)), count=math.prod(map(self.size, variable.keys)))
+        return Slot(
+            variable,
+            "fields",
+            width=max(1, self.width(variable.value_type)),
+            count=math.prod(map(self.size, variable.keys)),
+        )
 
     @property
     def tagged(self) -> list[Slot]:
@@ -251,8 +272,15 @@ class Layout:
             case OptionType(of=of):
                 return 0 if value is None else 1 + self.encode(of, value)
             case RecordType() | MapType():
-                held = [getattr(value, name) for name, _ in type_.fields] if isinstance(type_, RecordType) else [entry for _, entry in value.items()]
-                return sum(self.encode(t, part) << shift for (shift, t), part in zip(self.parts(type_), held, strict=True))
+                held = (
+                    [getattr(value, name) for name, _ in type_.fields]
+                    if isinstance(type_, RecordType)
+                    else [entry for _, entry in value.items()]
+                )
+                return sum(
+                    self.encode(t, part) << shift
+                    for (shift, t), part in zip(self.parts(type_), held, strict=True)
+                )
             case SetType(of=of):
                 return sum(1 << self.rank(of, self.encode(of, member)) for member in value)
             case SeqType(index=index, of=of) | WindowType(index=index, of=of):
@@ -283,20 +311,35 @@ class Layout:
             case MapType():
                 return self._map_of(type_, [part for _, part in self._split(type_, code)])
             case SetType(of=of):
-                return frozenset(self.decode(of, self.unrank(of, r)) for r in range(code.bit_length()) if code >> r & 1)
+                return frozenset(
+                    self.decode(of, self.unrank(of, r))
+                    for r in range(code.bit_length())
+                    if code >> r & 1
+                )
             case SeqType() | WindowType():
                 return self._decode_sequence(type_, code)
             case _:
                 return elements_of(type_, self.protocol.context.sizes)[code]
 
     def _decode_sequence(self, type_: SeqType | WindowType, code: int) -> Any:
-        width, capacity, index_width = self.width(type_.of), self.capacity(type_), self.width(type_.index)
+        width, capacity, index_width = (
+            self.width(type_.of),
+            self.capacity(type_),
+            self.width(type_.index),
+        )
         head = code >> capacity * width
         last = head & (1 << index_width) - 1
         after = head >> index_width
         mask = (1 << width) - 1
-        entries = tuple(self.decode(type_.of, code >> (capacity - i) * width & mask) for i in range(after + 1, last + 1))
-        return Window(type_.index.cls, after, entries) if isinstance(type_, WindowType) else Seq(type_.index.cls, 0, entries)
+        entries = tuple(
+            self.decode(type_.of, code >> (capacity - i) * width & mask)
+            for i in range(after + 1, last + 1)
+        )
+        return (
+            Window(type_.index.cls, after, entries)
+            if isinstance(type_, WindowType)
+            else Seq(type_.index.cls, 0, entries)
+        )
 
     def pack(self, state: State) -> list[int]:
         """The row of a state."""
@@ -310,7 +353,10 @@ class Layout:
                 codes = {self.rank(slot.member, self.encode(slot.member, m)): 1 for m in value}
             else:
                 entries = [v for _, v in value.items()] if slot.variable.keys else [value]
-                codes = {i: self.encode(slot.variable.value_type, entry) for i, entry in enumerate(entries)}
+                codes = {
+                    i: self.encode(slot.variable.value_type, entry)
+                    for i, entry in enumerate(entries)
+                }
             for i, code in codes.items():
                 word, shift = self.position(slot, i)
                 row[word] |= code << shift
@@ -328,26 +374,50 @@ class Layout:
         masks: dict[int, int] = {}
         for slot in (self.slots[name] for name in names):
             if slot.per_word:
-                masks |= dict.fromkeys(range(slot.word, slot.word + slot.words), (1 << WORD_BITS) - 1)
+                masks |= dict.fromkeys(
+                    range(slot.word, slot.word + slot.words), (1 << WORD_BITS) - 1
+                )
             elif slot.form == "fields":
-                masks[slot.word] = masks.get(slot.word, 0) | (1 << slot.width * slot.count) - 1 << slot.shift
+                masks[slot.word] = (
+                    masks.get(slot.word, 0) | (1 << slot.width * slot.count) - 1 << slot.shift
+                )
         return masks
 
     def unpack_state(self, row: list[int]) -> State:
         """The state of a row."""
         # The protocol's class makes its states. Type checkers expect the abstract protocol here, because a mapping returns one.
-        return cast(State, type(self.protocol).state_of(**{name: self._unpack(slot, row) for name, slot in self.slots.items()}))
+        return cast(
+            State,
+            type(self.protocol).state_of(
+                **{name: self._unpack(slot, row) for name, slot in self.slots.items()}
+            ),
+        )
 
     def _unpack(self, slot: Slot, row: list[int]) -> Any:
         if slot.form == "tail":
-            return frozenset(self.decode(slot.member, w & (1 << TAG_SHIFT) - 1) for w in row[self.fixed_words :] if w >> TAG_SHIFT == slot.tag)
+            return frozenset(
+                self.decode(slot.member, w & (1 << TAG_SHIFT) - 1)
+                for w in row[self.fixed_words :]
+                if w >> TAG_SHIFT == slot.tag
+            )
         type_, places = slot.variable.type, (self.position(slot, i) for i in range(slot.count))
         codes = [row[word] >> shift & (1 << slot.width) - 1 for word, shift in places]
         if slot.form == "bits":
             return self.decode(type_, sum(bit << rank for rank, bit in enumerate(codes)))
-        return self._map_of(type_, codes) if isinstance(type_, MapType) else self.decode(type_, codes[0])
+        return (
+            self._map_of(type_, codes)
+            if isinstance(type_, MapType)
+            else self.decode(type_, codes[0])
+        )
 
     def _map_of(self, type_: MapType, codes: list[int]) -> Any:
         """The map with entries of these codes."""
-        keys = itertools.product(*(elements_of(key, self.protocol.context.sizes) for key in type_.keys))
-        return Map({(k if len(k) > 1 else k[0]): self.decode(type_.value, c) for k, c in zip(keys, codes, strict=True)})
+        keys = itertools.product(
+            *(elements_of(key, self.protocol.context.sizes) for key in type_.keys)
+        )
+        return Map(
+            {
+                (k if len(k) > 1 else k[0]): self.decode(type_.value, c)
+                for k, c in zip(keys, codes, strict=True)
+            }
+        )

@@ -72,7 +72,9 @@ class Resumable(LateExplorer):
             with doing(f"reading {self.options.save.folder}"):
                 self.checkpoints = self._open(self.options.save)
         except OSError as error:
-            raise IonianError(f"cannot use {self.options.save.folder}: {error.strerror}; name a folder that you can write to") from None
+            raise IonianError(
+                f"cannot use {self.options.save.folder}: {error.strerror}; name a folder that you can write to"
+            ) from None
         if figures := copy.deepcopy(self.checkpoints.figures):
             self._refuse_lower_limit(self.options.save, figures["depth"])
             self.totals = {name: np.array(figures.pop(name), np.int64) for name in self.totals}
@@ -81,7 +83,9 @@ class Resumable(LateExplorer):
             first = self.frontier[0].load()
             self.sample.offer(first.count, first.row)
             self.frontier = list(self.checkpoints.frontier())
-            self.consumed = self.outcome.distinct_states - sum(chunk.count for chunk in self.frontier)
+            self.consumed = self.outcome.distinct_states - sum(
+                chunk.count for chunk in self.frontier
+            )
 
     def _open(self, save: Save) -> Checkpoints:
         """Lock the folder. The search of an old folder goes on in a new one within it."""
@@ -94,7 +98,9 @@ class Resumable(LateExplorer):
 
     def _refuse_lower_limit(self, save: Save, depth: int) -> None:
         if self.options.max_depth is not None and depth > self.options.max_depth:
-            raise IonianError(f"{save.folder} is {depth} steps deep already; give at least that for --max-depth")
+            raise IonianError(
+                f"{save.folder} is {depth} steps deep already; give at least that for --max-depth"
+            )
 
     def note_level(self, states: int) -> None:
         """Also compare the level with that of an old folder."""
@@ -119,20 +125,28 @@ class Resumable(LateExplorer):
             "spec digest": spec_digest(self.protocol.ir),
             "layout": spec_digest(*self.layout.slots.values()),
             "dead messages": spec_digest(*self.program.reduction.receipts.items()),
-            "first states": digest([self.frontier[0].load().rows.tobytes(), self.first_prints.tobytes()]),
+            "first states": digest(
+                [self.frontier[0].load().rows.tobytes(), self.first_prints.tobytes()]
+            ),
         }
 
     def figures(self) -> dict[str, Any]:
         """The figures at the end of a level."""
         counts = {name: total.tolist() for name, total in self.totals.items()}
-        known = {name: copy.copy(getattr(self.outcome, name)) for name in ("distinct_states", "generated_states", "depth", "levels", "witnesses")}
+        known = {
+            name: copy.copy(getattr(self.outcome, name))
+            for name in ("distinct_states", "generated_states", "depth", "levels", "witnesses")
+        }
         return {**known, "seconds": self.seconds(), **counts}
 
     def find_links(self, unsealed: Sequence[File] = ()) -> None:
         """Let the way to a violation be read from the files."""
         if self.checkpoints and self.violated:
             for kind in ("children", "positions"):
-                files = [*self.checkpoints.files(kind), *(file for file in unsealed if file.kind == kind)]
+                files = [
+                    *self.checkpoints.files(kind),
+                    *(file for file in unsealed if file.kind == kind),
+                ]
                 setattr(self.links, kind, [piece for file in files for piece in file.pieces()])
 
 
@@ -159,7 +173,10 @@ class SavedExplorer(Resumable):
         if self.violated is not None:
             super().end_level()
             return
-        draft = self.write_level(self.unsealed[0] if self.unsealed else Draft(self.checkpoints.begin()), self.fingerprints())
+        draft = self.write_level(
+            self.unsealed[0] if self.unsealed else Draft(self.checkpoints.begin()),
+            self.fingerprints(),
+        )
         super().end_level()
         self.unsealed = draft, list(self.frontier), self.figures()
         if time.monotonic() - self.sealed_at > SECONDS:
@@ -170,7 +187,9 @@ class SavedExplorer(Resumable):
         """Make all whole levels safe."""
         if self.unsealed:
             draft, frontier, figures = self.unsealed
-            if not (draft.checkpoint / "seal").exists():  # else an interrupt came just after the seal
+            if not (
+                draft.checkpoint / "seal"
+            ).exists():  # else an interrupt came just after the seal
                 self.checkpoints.seal(draft.finished(frontier), figures)
             self.unsealed, self.sealed_at = None, time.monotonic()
 
@@ -194,7 +213,9 @@ class SavedExplorer(Resumable):
     def _fill_table(self) -> None:
         """A new table with the fingerprints of this level, and with the newest ones before it."""
         self.table = Visited(self.workers, self.code)
-        self.table.recall(self.checkpoints.files("fingerprints"), self.memory_limit, self.found_count)
+        self.table.recall(
+            self.checkpoints.files("fingerprints"), self.memory_limit, self.found_count
+        )
         for fingerprints in itertools.chain([self.first_prints], self.fingerprints()):
             self.table.add(fingerprints)
 

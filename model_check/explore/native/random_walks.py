@@ -10,7 +10,14 @@ from model_check.behaviour.evaluation import guarded
 from model_check.explore import memory
 from model_check.explore.contract import Options, Progress, Violation, ending_in_order
 from model_check.explore.native import kernel, walk_kernel
-from model_check.explore.native.engine import PROGRESS_SECONDS, Batch, BatchLimit, Engine, Table, doubled
+from model_check.explore.native.engine import (
+    PROGRESS_SECONDS,
+    Batch,
+    BatchLimit,
+    Engine,
+    Table,
+    doubled,
+)
 from model_check.explore.random_walks import Task, Walked, Walker
 from model_check.explore.walk_guide import watched
 from spec.language import Protocol
@@ -44,13 +51,22 @@ class _Walks(Engine):
         self.batch_limit = BatchLimit(SLICE)
         self.notes, self.tally = self.notes_of_its_own(), np.zeros(walk_kernel.TALLY, np.int64)
         self.draws = np.array([task.seed % (1 << 64)], np.uint64)
-        self.guide, self.taken = np.array(task.guide(protocol), np.int64), np.zeros(actions, np.int64)
+        self.guide, self.taken = (
+            np.array(task.guide(protocol), np.int64),
+            np.zeros(actions, np.int64),
+        )
         self.changing = np.zeros(actions, np.int64)
         covers = [self.layout.cover({name}) for name in watched(protocol.ir)]
-        self.watched = np.array([cover.get(word, 0) for cover in covers for word in range(self.layout.fixed_words)], np.int64)
+        self.watched = np.array(
+            [cover.get(word, 0) for cover in covers for word in range(self.layout.fixed_words)],
+            np.int64,
+        )
         self.evaluated, self.saved = self.tries_of_its_own(), self.tries_of_its_own()
         self.enabled, self.moving, self.new = (np.zeros(actions, np.int64) for _ in range(3))
-        self.seen, self.reached, self.reached_before = np.zeros(witnesses, np.int64), *(np.full(witnesses, kernel.NEVER) for _ in range(2))
+        self.seen, self.reached, self.reached_before = (
+            np.zeros(witnesses, np.int64),
+            *(np.full(witnesses, kernel.NEVER) for _ in range(2)),
+        )
         self.clear(self.notes)
         self.tally[walk_kernel.LENGTH] = kernel.NONE
         self.compile(lambda: self._wander(0))
@@ -82,7 +98,9 @@ class _Walks(Engine):
 
     def _finished(self) -> bool:
         walks, length = int(self.tally[walk_kernel.WALKS]), int(self.tally[walk_kernel.LENGTH])
-        return self.bad(self.notes) is not None or (walks == self.task.walks and length in (kernel.NONE, self.task.steps))
+        return self.bad(self.notes) is not None or (
+            walks == self.task.walks and length in (kernel.NONE, self.task.steps)
+        )
 
     def _make_room(self) -> None:
         if self.notes[kernel.FULL]:
@@ -102,7 +120,10 @@ class _Walks(Engine):
         again.given = self.path()
         again.met.witnesses = self.witnesses(self.reached_before)
         again.walk()
-        raise self.undefined(self.notes, self.state_of(self.row[: self.layout.fixed_words + self.tally[walk_kernel.TAIL]]))
+        raise self.undefined(
+            self.notes,
+            self.state_of(self.row[: self.layout.fixed_words + self.tally[walk_kernel.TAIL]]),
+        )
 
     def _look(self) -> None:
         """Report progress, and stop if a larger table would need more memory than the limit."""
@@ -111,17 +132,24 @@ class _Walks(Engine):
         now = time.perf_counter()
         if self.task.progress and now - self.reported_at > PROGRESS_SECONDS:
             self.reported_at = now
-            walks, known, steps = (int(self.tally[i]) for i in (walk_kernel.WALKS, walk_kernel.KNOWN, walk_kernel.STEPS))
+            walks, known, steps = (
+                int(self.tally[i])
+                for i in (walk_kernel.WALKS, walk_kernel.KNOWN, walk_kernel.STEPS)
+            )
             busiest = self.actions[int(np.argmax(self.new))]
             self.task.progress(Progress(walks, known, steps, now - self.began, held, 0, busiest))
 
     def _report(self) -> None:
         met = self.met
         met.seconds = time.perf_counter() - self.began
-        met.walks, met.steps, met.distinct_states = (int(self.tally[i]) for i in (walk_kernel.WALKS, walk_kernel.STEPS, walk_kernel.KNOWN))
+        met.walks, met.steps, met.distinct_states = (
+            int(self.tally[i]) for i in (walk_kernel.WALKS, walk_kernel.STEPS, walk_kernel.KNOWN)
+        )
         met.coverage = self.coverage(self.evaluated, self.enabled, self.new)
         met.taken = dict(zip(self.actions, map(int, self.taken), strict=True))
-        met.changing = {name for name, could in zip(self.actions, self.changing, strict=True) if could}
+        met.changing = {
+            name for name, could in zip(self.actions, self.changing, strict=True) if could
+        }
         met.left_scope = self.left_scope(self.evaluated)
         met.witnesses = self.witnesses(self.reached)
         found = self.bad(self.notes)

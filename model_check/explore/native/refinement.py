@@ -58,7 +58,12 @@ def write_refinement(writer: Writer, abstract: Layout, refinement: ir.Refinement
     writer.line("return x")
     define(writer, "allowed_by_mapping(S, o, n, C, c, m, notes)")
     fixed, actions = abstract.fixed_words, len(abstract.protocol.ir.actions)
-    writer.lines += _ALLOWED.format(row=fixed + MOST_WORDS, fixed=fixed, tries=2 * actions + 2, place=writer.number(refinement.place)).splitlines()
+    writer.lines += _ALLOWED.format(
+        row=fixed + MOST_WORDS,
+        fixed=fixed,
+        tries=2 * actions + 2,
+        place=writer.number(refinement.place),
+    ).splitlines()
 
 
 class _Image(Translator):
@@ -76,11 +81,16 @@ class _Image(Translator):
             with self.over(value.binders):
                 self._put(slot, [self.names[b.name] for b in value.binders], self.code(value.value))
         elif slot.variable.keys:
-            binders = tuple(ir.Binder(self.writer.fresh("_key"), sort, ir.SortDomain(sort)) for sort in slot.variable.keys)
+            binders = tuple(
+                ir.Binder(self.writer.fresh("_key"), sort, ir.SortDomain(sort))
+                for sort in slot.variable.keys
+            )
             keys = tuple(ir.Name(type=b.type, name=b.name) for b in binders)
             entry: ir.Expr = ir.Entry(type=slot.variable.value_type, map=value, keys=keys)
             if isinstance(value, ir.Read) and not value.keys:
-                entry = ir.Read(type=entry.type, variable=value.variable, keys=keys, place=value.place)
+                entry = ir.Read(
+                    type=entry.type, variable=value.variable, keys=keys, place=value.place
+                )
             with self.over(binders):
                 self._put(slot, [self.names[b.name] for b in binders], self.code(entry))
         else:
@@ -92,13 +102,19 @@ class _Image(Translator):
 
     def _assign_set(self, slot: Slot, value: ir.Expr) -> None:
         if not isinstance(value, ir.SetComprehension):
-            raise NotCompilable(f"{short_path(str(value.place))}: the native engine maps to the large set `{slot.variable.name}` only by a comprehension")
+            raise NotCompilable(
+                f"{short_path(str(value.place))}: the native engine maps to the large set `{slot.variable.name}` only by a comprehension"
+            )
         with self.over(value.binders):
             element = self._named(value.element)
             if slot.form == "tail":
                 # The row is full. The interpreter finds a value here, and so takes over.
                 self._undefined_if(f"x >= {MOST_WORDS}", value.place, "return x")
-                self.writer.line(f"x, total = tail_insert(A, {self.abstract.fixed_words}, x, {self.tagged(slot, element)}, total)")
+                self.writer.line(
+                    f"x, total = tail_insert(A, {self.abstract.fixed_words}, x, {self.tagged(slot, element)}, total)"
+                )
             else:
                 self.writer.line(f"{element} = {self.rank(slot.member, element)}")
-                self.writer.line(f"A[{slot.word} + {element} // {WORD_BITS}] |= 1 << ({element} % {WORD_BITS})")
+                self.writer.line(
+                    f"A[{slot.word} + {element} // {WORD_BITS}] |= 1 << ({element} % {WORD_BITS})"
+                )

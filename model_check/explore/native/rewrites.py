@@ -30,7 +30,11 @@ def negation(e: ir.Expr) -> ir.Expr:
         case ir.Compare(operator="=="):
             return replace(e, operator="!=")
         case ir.Junction(operator=operator, operands=operands):
-            return replace(e, operator="or" if operator == "and" else "and", operands=tuple(negation(x) for x in operands))
+            return replace(
+                e,
+                operator="or" if operator == "and" else "and",
+                operands=tuple(negation(x) for x in operands),
+            )
         case _:
             return ir.Not(type=BOOL, operand=e, place=e.place)
 
@@ -68,7 +72,9 @@ def as_quorum_test(e: ir.Quantifier) -> ir.IsQuorum | None:
             if over_quorum and _total(test, quorum):
                 binder = ir.Binder(member.name, sort, ir.SortDomain(sort), (test,))
                 element = ir.Name(type=sort, name=member.name)
-                members = ir.SetComprehension(type=SetType(sort), element=element, binders=(binder,))
+                members = ir.SetComprehension(
+                    type=SetType(sort), element=element, binders=(binder,)
+                )
                 return ir.IsQuorum(type=BOOL, members=members, sort=sort)
     return None
 
@@ -109,11 +115,19 @@ def _conjuncts(e: ir.Expr) -> list[ir.Expr]:
 
 def _opened(e: ir.Expr) -> ir.Expr:
     """The body of a helper in place of its call, if all arguments are plain names or constants."""
-    if not isinstance(e, ir.Call) or e.primed or not all(isinstance(a, (ir.Name, ir.Const)) for a in e.arguments):
+    if (
+        not isinstance(e, ir.Call)
+        or e.primed
+        or not all(isinstance(a, (ir.Name, ir.Const)) for a in e.arguments)
+    ):
         return e
-    if any(isinstance(x, (ir.LetIn, ir.Binder)) for x in ir.walk(e.helper.body, into_helpers=False)):
+    if any(
+        isinstance(x, (ir.LetIn, ir.Binder)) for x in ir.walk(e.helper.body, into_helpers=False)
+    ):
         return e
-    opened: ir.Expr = _substituted(e.helper.body, {p: a for (p, _), a in zip(e.helper.parameters, e.arguments, strict=True)})
+    opened: ir.Expr = _substituted(
+        e.helper.body, {p: a for (p, _), a in zip(e.helper.parameters, e.arguments, strict=True)}
+    )
     return opened
 
 
@@ -124,7 +138,14 @@ def _substituted(node: Any, names: dict[str, ir.Expr]) -> Any:
         return tuple(_substituted(x, names) for x in node)
     if isinstance(node, (ir.Expr, ir.Domain)):
         parts = {f.name: getattr(node, f.name) for f in fields(node)}
-        return replace(node, **{name: _substituted(part, names) for name, part in parts.items() if isinstance(part, (tuple, ir.Expr, ir.Domain))})
+        return replace(
+            node,
+            **{
+                name: _substituted(part, names)
+                for name, part in parts.items()
+                if isinstance(part, (tuple, ir.Expr, ir.Domain))
+            },
+        )
     return node
 
 
@@ -133,7 +154,12 @@ def _given(test: ir.Expr, member: str) -> tuple[str, ir.Expr] | None:
     if not (isinstance(test, ir.Compare) and test.operator == "=="):
         return None
     for one, other in ((test.left, test.right), (test.right, test.left)):
-        if isinstance(one, ir.Field) and isinstance(one.record, ir.Name) and one.record.name == member and _total(other, member):
+        if (
+            isinstance(one, ir.Field)
+            and isinstance(one.record, ir.Name)
+            and one.record.name == member
+            and _total(other, member)
+        ):
             return one.name, other
     return None
 
@@ -142,4 +168,6 @@ def _total(e: ir.Expr, member: str) -> bool:
     """Whether an expression always has a value and does not depend on the member."""
     if ir.may_lack_value(e) or ir.may_leave_scope(e):
         return False
-    return not any(isinstance(x, ir.Call) or (isinstance(x, ir.Name) and x.name == member) for x in ir.walk(e))
+    return not any(
+        isinstance(x, ir.Call) or (isinstance(x, ir.Name) and x.name == member) for x in ir.walk(e)
+    )

@@ -23,7 +23,9 @@ class GraphExplorer(Explorer):
 
     def __init__(self, protocol: Protocol, options: Options, fairness: Fairness) -> None:
         if len(fairness.conditions) > kernel.MOST_SUCCESSORS:
-            raise NotCompilable(f"there are more than {kernel.MOST_SUCCESSORS:,} fairness conditions, the most for the native engine")
+            raise NotCompilable(
+                f"there are more than {kernel.MOST_SUCCESSORS:,} fairness conditions, the most for the native engine"
+            )
         super().__init__(protocol, options, fairness)
         for b in self.buffers:
             b.edges = np.zeros(1 << 21, np.uint64)
@@ -51,12 +53,21 @@ class GraphExplorer(Explorer):
 
     def _describe(self, chunk: Chunk) -> tuple[Prints, npt.NDArray[np.uint8]]:
         """The fingerprints of some states, and their rows of `Graph.truth`."""
-        prints, truth, notes = np.zeros(chunk.count, np.uint64), np.zeros((chunk.count, len(self.instances)), np.uint8), self.notes_of_its_own()
+        prints, truth, notes = (
+            np.zeros(chunk.count, np.uint64),
+            np.zeros((chunk.count, len(self.instances)), np.uint8),
+            self.notes_of_its_own(),
+        )
         self.clear(notes)
         with generating():
             self.code.describe(chunk.rows, chunk.offsets, prints, truth.reshape(-1), notes)
         if notes[kernel.UNDEFINED] and self.without_value is None:
-            self.without_value = notes, self.state_of(chunk.between(notes[kernel.NEXT_PARENT], notes[kernel.NEXT_PARENT] + 1).rows)
+            self.without_value = (
+                notes,
+                self.state_of(
+                    chunk.between(notes[kernel.NEXT_PARENT], notes[kernel.NEXT_PARENT] + 1).rows
+                ),
+            )
         return prints, truth
 
     def audit(self) -> None:
@@ -71,7 +82,9 @@ class GraphExplorer(Explorer):
 
     def reserve(self) -> int:
         """At the end, numbering the steps takes as much room again, and the search for loops needs some for each state."""
-        return super().reserve() + (0 if self.needed else 16 * self.edge_count + 128 * self.table.count)
+        return super().reserve() + (
+            0 if self.needed else 16 * self.edge_count + 128 * self.table.count
+        )
 
     def make_room(self, needed: int) -> None:
         """Give up the graph, and go on for safety alone."""

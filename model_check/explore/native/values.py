@@ -15,7 +15,19 @@ from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS, Slot
 from model_check.explore.native.rewrites import has_member
 from spec.language import ir
 from spec.language.errors import short_path
-from spec.language.types import BOOL, IntType, KeyType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
+from spec.language.types import (
+    BOOL,
+    IntType,
+    KeyType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+)
 
 
 class Values:
@@ -109,7 +121,11 @@ class Values:
             return f"(({self._subset(smaller, larger)} and {self._subset(larger, smaller)}) {e.operator} True)"
         left, right = self.value(e.left), self.value(e.right)
         if e.operator in ("<=", ">=") and isinstance(e.left.type, SetType):
-            return f"(({left}) & ~({right}) == 0)" if e.operator == "<=" else f"(({right}) & ~({left}) == 0)"
+            return (
+                f"(({left}) & ~({right}) == 0)"
+                if e.operator == "<="
+                else f"(({right}) & ~({left}) == 0)"
+            )
         return f"({left} {e.operator} {right})"
 
     def _is_wide(self, members: ir.Expr) -> bool:
@@ -127,7 +143,14 @@ class Values:
             return "True"
         member = ir.Name(type=left.type.of, name=self.writer.fresh("_member"))
         binder = ir.Binder(member.name, member.type, ir.SetDomain(left))
-        return self.value(ir.Quantifier(type=BOOL, operator="all", binders=(binder,), body=ir.Member(type=BOOL, element=member, set=right)))
+        return self.value(
+            ir.Quantifier(
+                type=BOOL,
+                operator="all",
+                binders=(binder,),
+                body=ir.Member(type=BOOL, element=member, set=right),
+            )
+        )
 
     def _Junction(self, e: ir.Junction) -> str:
         found = self.value(e.operands[0])
@@ -153,7 +176,10 @@ class Values:
         self.writer.line(f"if {condition}:")
         self.writer.lines += [*then_lines, "    " * (self.writer.depth + 1) + f"{name} = {then}"]
         self.writer.line("else:")
-        self.writer.lines += [*otherwise_lines, "    " * (self.writer.depth + 1) + f"{name} = {otherwise}"]
+        self.writer.lines += [
+            *otherwise_lines,
+            "    " * (self.writer.depth + 1) + f"{name} = {otherwise}",
+        ]
         return name
 
     def _LetIn(self, e: ir.LetIn) -> str:
@@ -169,12 +195,25 @@ class Values:
     def _RecordExpr(self, e: ir.RecordExpr) -> str:
         assert isinstance(e.type, RecordType)
         parts = zip(e.fields, self.layout.parts(e.type), strict=True)
-        return "(" + " | ".join(f"({self.code(part)} << {shift})" if shift else self.code(part) for part, (shift, _) in parts) + ")"
+        return (
+            "("
+            + " | ".join(
+                f"({self.code(part)} << {shift})" if shift else self.code(part)
+                for part, (shift, _) in parts
+            )
+            + ")"
+        )
 
     def _Entry(self, e: ir.Entry) -> str:
         assert isinstance(e.map.type, MapType)
-        source, index, width = self.atom(e.map), self.index([self.value(k) for k in e.keys], e.map.type.keys), self.layout.width(e.type)
-        found = bits(source, f"(({self.layout.entries(e.map.type) - 1} - {index}) * {width})", width)
+        source, index, width = (
+            self.atom(e.map),
+            self.index([self.value(k) for k in e.keys], e.map.type.keys),
+            self.layout.width(e.type),
+        )
+        found = bits(
+            source, f"(({self.layout.entries(e.map.type) - 1} - {index}) * {width})", width
+        )
         return f"({found} != 0)" if e.type == BOOL else found
 
     def _Field(self, e: ir.Field) -> str:
@@ -186,7 +225,11 @@ class Values:
     def _sequence(self, type_: Type) -> tuple[int, int, int]:
         """Longest length, bits of an entry, bits of a position."""
         assert isinstance(type_, (SeqType, WindowType))
-        return self.layout.capacity(type_), self.layout.width(type_.of), self.layout.width(type_.index)
+        return (
+            self.layout.capacity(type_),
+            self.layout.width(type_.of),
+            self.layout.width(type_.index),
+        )
 
     def _EmptySeq(self, e: ir.Expr) -> str:
         return "0"
@@ -203,7 +246,11 @@ class Values:
 
     def _Bound(self, e: ir.Bound) -> str:
         source = self.value(e.sequence)
-        return self.last(source, e.sequence.type) if e.which == "last" else self.first_before(source, e.sequence.type)
+        return (
+            self.last(source, e.sequence.type)
+            if e.which == "last"
+            else self.first_before(source, e.sequence.type)
+        )
 
     def _At(self, e: ir.At) -> str:
         capacity, width, _ = self._sequence(e.sequence.type)
@@ -227,12 +274,18 @@ class Values:
 
     def _entries(self, above: str, through: str, capacity: int, width: int) -> str:
         """Mask of the entries at positions above+1..through."""
-        return f"((1 << ({capacity} - {above}) * {width}) - (1 << ({capacity} - {through}) * {width}))"
+        return (
+            f"((1 << ({capacity} - {above}) * {width}) - (1 << ({capacity} - {through}) * {width}))"
+        )
 
     def _Slice(self, e: ir.Slice) -> str:
         capacity, width, index = self._sequence(e.type)
         sequence, after, last = self.atom(e.sequence), self._named(e.after), self._named(e.last)
-        self._undefined_if(f"{after} > {last} or {last} > {self.last(sequence, e.sequence.type)}", e.place, f"{after} = {last} = 0")
+        self._undefined_if(
+            f"{after} > {last} or {last} > {self.last(sequence, e.sequence.type)}",
+            e.place,
+            f"{after} = {last} = 0",
+        )
         head = f"(({after} << {index} | {last}) << {capacity * width})"
         return f"({head} | ({sequence} & {self._entries(after, last, capacity, width)}))"
 
@@ -244,7 +297,9 @@ class Values:
         self._undefined_if(outside, e.place, f"{at} = {last} = 1")
         return self._joined(sequence, f"({at} - 1)", window, last, capacity, width)
 
-    def _joined(self, sequence: str, keep: str, window: str, last: str, capacity: int, width: int) -> str:
+    def _joined(
+        self, sequence: str, keep: str, window: str, last: str, capacity: int, width: int
+    ) -> str:
         """Entries 1..keep of a sequence, then the window's entries up to last."""
         kept = f"({sequence} & {self._entries('0', keep, capacity, width)})"
         return f"(({last} << {capacity * width}) | {kept} | ({window} & {self._entries(keep, last, capacity, width)}))"
@@ -254,7 +309,9 @@ class Values:
         sequence, window = self.atom(e.sequence), self.atom(e.window)
         keep = self.writer.local(self.last(sequence, e.type))
         last = self.writer.local(f"max({keep}, {self.last(window, e.window.type)})")
-        self._undefined_if(f"{self.first_before(window, e.window.type)} > {keep}", e.place, f"{last} = {keep}")
+        self._undefined_if(
+            f"{self.first_before(window, e.window.type)} > {keep}", e.place, f"{last} = {keep}"
+        )
         return self._joined(sequence, keep, window, last, capacity, width)
 
     def _Part(self, e: ir.Part) -> str:
@@ -307,16 +364,27 @@ class Values:
             source = self.atom(e.of)
             return f"({self.last(source, e.of.type)} - {self.first_before(source, e.of.type)})"
         match e.of:
-            case ir.SetComprehension(element=ir.Name(name=name), binders=(ir.Binder(domain=ir.SetDomain()) as binder,)) if name == binder.name:
+            case ir.SetComprehension(
+                element=ir.Name(name=name), binders=(ir.Binder(domain=ir.SetDomain()) as binder,)
+            ) if name == binder.name:
                 # Count the members that pass, because their set may be too large for a word.
-                return self.value(ir.Total(type=e.type, binders=(binder,), body=ir.Const(type=e.type, value=1)))
+                return self.value(
+                    ir.Total(type=e.type, binders=(binder,), body=ir.Const(type=e.type, value=1))
+                )
         big = self._big_slot(e.of)
         if big is None:
             return f"count_bits({self.value(e.of)})"
         slot, row = big
         if slot.form == "tail":
             return f"tail_count({row.array}, {row.offset} + {self.layout.fixed_words}, {row.tail}, {slot.tag})"
-        return "(" + " + ".join(f"count_bits({row.array}[{row.offset} + {slot.word + i}])" for i in range(slot.words)) + ")"
+        return (
+            "("
+            + " + ".join(
+                f"count_bits({row.array}[{row.offset} + {slot.word + i}])"
+                for i in range(slot.words)
+            )
+            + ")"
+        )
 
     def _Extremum(self, e: ir.Extremum) -> str:
         return f"{e.operator}({self.value(e.left)}, {self.value(e.right)})"
@@ -326,7 +394,9 @@ class Values:
     def _Read(self, e: ir.Read) -> str:
         slot, row = self.layout.slots[e.variable], self.row(e)
         if slot.form != "fields":
-            raise NotCompilable(f"{short_path(str(e.place))}: `{e.variable}` has too many possible members for the native engine to use it as a value")
+            raise NotCompilable(
+                f"{short_path(str(e.place))}: `{e.variable}` has too many possible members for the native engine to use it as a value"
+            )
         if slot.variable.keys and not e.keys:
             return self._whole_map(row, slot)
         source = self.entry(row, slot, [self.value(k) for k in e.keys])
@@ -359,9 +429,14 @@ class Values:
         """Source of the word and the lowest bit of an entry of a map variable (or of a plain one)."""
         index = self.index(keys, slot.variable.keys)
         if not slot.per_word:
-            return str(slot.word), slot.shift if index == "0" else f"({slot.shift} + {index} * {slot.width})"
+            return str(
+                slot.word
+            ), slot.shift if index == "0" else f"({slot.shift} + {index} * {slot.width})"
         name = self.writer.local(index)
-        return f"{slot.word} + {name} // {slot.per_word}", f"({name} % {slot.per_word} * {slot.width})"
+        return (
+            f"{slot.word} + {name} // {slot.per_word}",
+            f"({name} % {slot.per_word} * {slot.width})",
+        )
 
     def index(self, keys: list[str], types: tuple[KeyType, ...]) -> str:
         """Source of the number of a map's entry, counted from 0."""
@@ -374,7 +449,11 @@ class Values:
 
     def _big_slot(self, e: ir.Expr) -> tuple[Slot, Row] | None:
         """The slot and the row of a set variable that needs more than one word; None for other expressions."""
-        if isinstance(e, ir.Read) and not e.keys and self.layout.slots[e.variable].form in ("bits", "tail"):
+        if (
+            isinstance(e, ir.Read)
+            and not e.keys
+            and self.layout.slots[e.variable].form in ("bits", "tail")
+        ):
             return self.layout.slots[e.variable], self.row(e)
         return None
 
@@ -395,9 +474,14 @@ class Values:
 
     def unrank(self, type_: Type, rank: str) -> str:
         """Source of the code with a rank."""
-        if not isinstance(type_, (OptionType, RecordType, MapType)) or self.layout.greatest(type_) + 1 == self.layout.values(type_):
+        if not isinstance(type_, (OptionType, RecordType, MapType)) or self.layout.greatest(
+            type_
+        ) + 1 == self.layout.values(type_):
             return rank
-        table = self.writer.table(f"CODES_{identifier(type_)}", [self.layout.unrank(type_, r) for r in range(self.layout.values(type_))])
+        table = self.writer.table(
+            f"CODES_{identifier(type_)}",
+            [self.layout.unrank(type_, r) for r in range(self.layout.values(type_))],
+        )
         return f"{table}[{rank}]"
 
     def _Member(self, e: ir.Member) -> str:
@@ -421,7 +505,10 @@ class Values:
         return f"(({row.array}[{row.offset} + {slot.word} + {rank} // {WORD_BITS}] >> ({rank} % {WORD_BITS})) & 1 != 0)"
 
     def _over_big(self, e: ir.SetOperation) -> bool:
-        return any(self._big_slot(x) is not None or (isinstance(x, ir.SetOperation) and self._over_big(x)) for x in (e.left, e.right))
+        return any(
+            self._big_slot(x) is not None or (isinstance(x, ir.SetOperation) and self._over_big(x))
+            for x in (e.left, e.right)
+        )
 
     @staticmethod
     def tagged(slot: Slot, code: str) -> str:
@@ -452,4 +539,6 @@ class Values:
     def quorum_masks(self, sort: SortType) -> list[int]:
         """The minimal quorums of a sort as masks."""
         size = self.layout.size(sort)
-        return [sum(1 << i for i in q) for q in self.layout.protocol.context.quorums[sort.cls](size)]
+        return [
+            sum(1 << i for i in q) for q in self.layout.protocol.context.quorums[sort.cls](size)
+        ]

@@ -27,21 +27,41 @@ class Visited(Table):
         super().__init__(shards, code, wide=True)
         self.part, self.parts = part, parts
         self.forgotten: list[File] = []
-        self.buffers = np.zeros(kernel.BATCH, np.int64), np.zeros(kernel.BATCH, np.uint64), np.zeros(kernel.NOTES, np.int64)
+        self.buffers = (
+            np.zeros(kernel.BATCH, np.int64),
+            np.zeros(kernel.BATCH, np.uint64),
+            np.zeros(kernel.NOTES, np.int64),
+        )
 
     def add(self, fingerprints: Fingerprints) -> Marks:
         """Enter fingerprints, in order. Returns which of them were known."""
         self.room_for(len(fingerprints))
         new = np.empty(len(fingerprints), np.bool_)
         for shard in range(self.shards):
-            self.code.claim(fingerprints.view(np.uint32), new, len(new), self.prints, shard, self.shards, self.shard_size, *self.buffers)
+            self.code.claim(
+                fingerprints.view(np.uint32),
+                new,
+                len(new),
+                self.prints,
+                shard,
+                self.shards,
+                self.shard_size,
+                *self.buffers,
+            )
         self.count += int(np.count_nonzero(new))
         return ~new
 
     def holds(self, fingerprints: Fingerprints) -> Marks:
         """Which of these fingerprints are in the table."""
         marks = np.zeros(len(fingerprints), np.bool_)
-        self.code.look_up(fingerprints.view(np.uint32), len(marks) if self.count else 0, self.prints, self.shards, self.shard_size, marks)
+        self.code.look_up(
+            fingerprints.view(np.uint32),
+            len(marks) if self.count else 0,
+            self.prints,
+            self.shards,
+            self.shard_size,
+            marks,
+        )
         return marks
 
     def all(self) -> Fingerprints:
@@ -58,18 +78,26 @@ class Visited(Table):
         self.room_for(coming)
         for file in newest:
             for piece in map(np.asarray, file.pieces()):
-                self.add(piece if self.parts == 1 else piece[owners_of(piece, self.parts) == self.part])
+                self.add(
+                    piece if self.parts == 1 else piece[owners_of(piece, self.parts) == self.part]
+                )
 
     def _share(self, file: File) -> int:
         """About how many fingerprints of a file this worker owns. It is above 0 if there may be any."""
-        overlap = min((self.part + 1) * file.parts, (file.part + 1) * self.parts) - max(self.part * file.parts, file.part * self.parts)
+        overlap = min((self.part + 1) * file.parts, (file.part + 1) * self.parts) - max(
+            self.part * file.parts, file.part * self.parts
+        )
         return -(-file.count * overlap // self.parts)
 
     def look_back(self, level: Iterable[Fingerprints], count: int) -> Visited:
         """A table that holds those of a level's `count` fingerprints that were forgotten. Reads each file once, from front to back."""
-        return self.among(level, count, (np.asarray(piece) for file in self.forgotten for piece in file.pieces()))
+        return self.among(
+            level, count, (np.asarray(piece) for file in self.forgotten for piece in file.pieces())
+        )
 
-    def among(self, level: Iterable[Fingerprints], count: int, older: Iterable[Fingerprints]) -> Visited:
+    def among(
+        self, level: Iterable[Fingerprints], count: int, older: Iterable[Fingerprints]
+    ) -> Visited:
         """A table that holds those of a level's `count` fingerprints that are among the older ones. This table must hold the level."""
         sieve, old = np.zeros(count * SIEVE_BYTES // 8 + 1, np.uint64), Visited(1, self.code)
         for piece in level:

@@ -31,7 +31,15 @@ from model_check.explore.native.kernel import (
     successors,
 )
 from model_check.explore.native.runtime import SALT, draw, place_of, tail_hash_of
-from model_check.explore.walk_guide import note_actions, note_value, plan_walk, planned, tries, wear, weighted_action
+from model_check.explore.walk_guide import (
+    note_actions,
+    note_value,
+    plan_walk,
+    planned,
+    tries,
+    wear,
+    weighted_action,
+)
 
 # Positions in `tally`: walks begun; steps taken; states known; steps taken in the present walk (NONE between walks); length of the row's tail.
 WALKS, STEPS, KNOWN, LENGTH, TAIL = range(5)
@@ -88,7 +96,9 @@ def guided_step(row, cand, cand_at, cand_meta, draws, moving, guide, masks, way,
     return best
 
 
-def choose(row, tail, cand, cand_at, cand_meta, notes, draws, enabled, moving, guide, masks, way, length):
+def choose(
+    row, tail, cand, cand_at, cand_meta, notes, draws, enabled, moving, guide, masks, way, length
+):
     """Choose a step at random: first an action that has a step which changes the state, then one of these steps.
 
     Returns the number of the step in the batch, or NONE if no step changes the state.
@@ -126,7 +136,9 @@ def drawn_step(action, cand_meta, draws, moving):
     return k
 
 
-def begin(first, first_at, row, way, table, notes, tally, draws, seen, reached, reached_before, guide):
+def begin(
+    first, first_at, row, way, table, notes, tally, draws, seen, reached, reached_before, guide
+):
     """Begin a walk at a random initial state."""
     tally[WALKS] += 1
     tally[LENGTH] = 0
@@ -140,7 +152,17 @@ def begin(first, first_at, row, way, table, notes, tally, draws, seen, reached, 
         number = draw(draws, first_at.size - 1)
     way[0] = number
     seek_witnesses(seen, reached, 0)
-    arrive(first, first_at[number], first_at[number + 1] - first_at[number], row, table, notes, tally, seen, reached)
+    arrive(
+        first,
+        first_at[number],
+        first_at[number + 1] - first_at[number],
+        row,
+        table,
+        notes,
+        tally,
+        seen,
+        reached,
+    )
 
 
 def take(cand, cand_at, cand_meta, k, row, way, table, notes, tally, new, seen, reached):
@@ -182,20 +204,49 @@ def wander(
         if tally[LENGTH] == NONE:
             if tally[WALKS] == walks:
                 return False
-            begin(first, first_at, row, way, table, notes, tally, draws, seen, reached, reached_before, guide)
+            begin(
+                first,
+                first_at,
+                row,
+                way,
+                table,
+                notes,
+                tally,
+                draws,
+                seen,
+                reached,
+                reached_before,
+                guide,
+            )
         else:
             for j in range(evaluated.size):
                 saved[j] = evaluated[j]
             notes[ROWS] = notes[WORDS] = notes[POSITION] = 0
             tail = tally[TAIL]
-            successors(row, 0, tail, np.uint64(0), 0, cand, cand_at, cand_tail, cand_meta, notes, evaluated)
+            successors(
+                row, 0, tail, np.uint64(0), 0, cand, cand_at, cand_tail, cand_meta, notes, evaluated
+            )
             if notes[UNDEFINED] != 0:
                 return False
             if notes[FULL] != 0:
                 for j in range(evaluated.size):
                     evaluated[j] = saved[j]
                 return True
-            k = choose(row, tail, cand, cand_at, cand_meta, notes, draws, enabled, moving, guide, masks, way, tally[LENGTH] + 1)
+            k = choose(
+                row,
+                tail,
+                cand,
+                cand_at,
+                cand_meta,
+                notes,
+                draws,
+                enabled,
+                moving,
+                guide,
+                masks,
+                way,
+                tally[LENGTH] + 1,
+            )
             if k == NONE:
                 tally[LENGTH] = NONE
             else:

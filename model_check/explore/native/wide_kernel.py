@@ -15,7 +15,11 @@ WIDE = 1
 def sieve_bits(extra):
     """The bits of a fingerprint within its word of a sieve."""
     one, low = np.uint64(1), np.uint64(63)
-    return one << (extra & low) | one << (extra >> np.uint64(6) & low) | one << (extra >> np.uint64(12) & low)
+    return (
+        one << (extra & low)
+        | one << (extra >> np.uint64(6) & low)
+        | one << (extra >> np.uint64(12) & low)
+    )
 
 
 def fill_sieve(prints, count, sieve):
@@ -35,4 +39,6 @@ def look_up(prints, count, table, shards, shard_size, marks):
     """Mark the fingerprints that a table holds."""
     for k in range(count):
         mark = print_at(prints, k, WIDE)
-        marks[k] = holds_print(table, shard_of(mark, shards), shard_size, mark, extra_at(prints, k, WIDE), WIDE)
+        marks[k] = holds_print(
+            table, shard_of(mark, shards), shard_size, mark, extra_at(prints, k, WIDE), WIDE
+        )

@@ -42,10 +42,22 @@ class _Worker:
         """The machine and the process."""
         return ray.get_runtime_context().get_node_id(), os.getpid()
 
-    def start(self, spec: str, settings: dict[str, Any], options: Options, number: int, size: int, neighbours: int) -> None:
+    def start(
+        self,
+        spec: str,
+        settings: dict[str, Any],
+        options: Options,
+        number: int,
+        size: int,
+        neighbours: int,
+    ) -> None:
         """Build the protocol anew, because a class from a user's file cannot be sent. The workers of a machine share its memory."""
-        options = replace(options, max_memory=max(1, memory.limit_of(options.max_memory) // neighbours))
-        self.part = Part(without_history(find_protocol(spec)(**settings), options.ignored), options, number, size)
+        options = replace(
+            options, max_memory=max(1, memory.limit_of(options.max_memory) // neighbours)
+        )
+        self.part = Part(
+            without_history(find_protocol(spec)(**settings), options.ignored), options, number, size
+        )
 
     def call(self, method: str, *arguments: Any) -> Any:
         """Call a method of the part."""
@@ -63,14 +75,23 @@ class RayFleet:
     def __init__(self, protocol: Protocol, options: Options, processors: int) -> None:
         spec = Origin.of(protocol).spec
         spec = spec if spec.replace("_", "-") in SHIPPED else os.path.abspath(spec)
-        settings = {"scope": protocol.scope, "without": tuple(protocol.without), "quorums": dict(protocol.quorum_systems)}
+        settings = {
+            "scope": protocol.scope,
+            "without": tuple(protocol.without),
+            "quorums": dict(protocol.quorum_systems),
+        }
         self.workers: list[Any] = []
         try:
             with doing("starting workers on Ray"):
                 _connect(processors)
                 machines = self._gather()
                 self.size = len(machines)
-                calls = [w.start.remote(spec, settings, options, i, self.size, machines.count(machines[i])) for i, w in enumerate(self.workers)]
+                calls = [
+                    w.start.remote(
+                        spec, settings, options, i, self.size, machines.count(machines[i])
+                    )
+                    for i, w in enumerate(self.workers)
+                ]
                 _answers(calls, _TO_COMPILE)
         except BaseException:
             self.close()
@@ -91,13 +112,20 @@ class RayFleet:
         self.workers = [places[place] for place in ready]
         return [machine for machine, _ in _answers(ready, PATIENCE)]
 
-    def call(self, methods: Sequence[str], arguments: Sequence[tuple[Any, ...]], seconds: float) -> list[Any]:
+    def call(
+        self, methods: Sequence[str], arguments: Sequence[tuple[Any, ...]], seconds: float
+    ) -> list[Any]:
         """Call methods in turn. What one worker has for another goes there directly."""
         *others, last = methods
         for method in others:
-            calls = [w.scatter.options(num_returns=self.size).remote(method, *a) for w, a in zip(self.workers, arguments, strict=True)]
+            calls = [
+                w.scatter.options(num_returns=self.size).remote(method, *a)
+                for w, a in zip(self.workers, arguments, strict=True)
+            ]
             arguments = list(zip(*calls, strict=True)) if self.size > 1 else [tuple(calls)]
-        return _answers([w.call.remote(last, *a) for w, a in zip(self.workers, arguments, strict=True)], seconds)
+        return _answers(
+            [w.call.remote(last, *a) for w, a in zip(self.workers, arguments, strict=True)], seconds
+        )
 
     def close(self) -> None:
         """Stop all workers that are left."""
@@ -121,10 +149,14 @@ def _answers(calls: list[Any], seconds: float) -> list[Any]:
             cause = cause.cause
         if isinstance(cause, IonianError | Stopped | MemoryError):
             raise cause from None
-        if isinstance(cause, ray.exceptions.RayError) and not getattr(cause, "actor_init_failed", False):
+        if isinstance(cause, ray.exceptions.RayError) and not getattr(
+            cause, "actor_init_failed", False
+        ):
             raise WorkerLost("a worker was lost") from None
         reason = str(error).strip().splitlines()[-1]
-        raise IonianError(f"a worker failed: {reason}; check that all machines have the same version of Ionian") from error
+        raise IonianError(
+            f"a worker failed: {reason}; check that all machines have the same version of Ionian"
+        ) from error
 
 
 def _connect(processors: int) -> None:
@@ -132,11 +164,15 @@ def _connect(processors: int) -> None:
     if ray.is_initialized():
         return
     address, handler = os.environ.get("RAY_ADDRESS"), signal.getsignal(signal.SIGTERM)
-    here = {} if address else {"address": "local", "num_cpus": processors, "include_dashboard": False}
+    here = (
+        {} if address else {"address": "local", "num_cpus": processors, "include_dashboard": False}
+    )
     try:
         ray.init(log_to_driver=False, logging_level="ERROR", **here)
     except (ConnectionError, RuntimeError, ValueError) as error:
-        raise IonianError(f"cannot use Ray at {address or 'this machine'}; check RAY_ADDRESS. Ray says: {' '.join(str(error).split())}") from None
+        raise IonianError(
+            f"cannot use Ray at {address or 'this machine'}; check RAY_ADDRESS. Ray says: {' '.join(str(error).split())}"
+        ) from None
     # Ray's own handler would end the process without a report.
     if threading.current_thread() is threading.main_thread():
         signal.signal(signal.SIGTERM, handler)
@@ -146,7 +182,9 @@ def explore_on_ray(protocol: Protocol, options: Options) -> Outcome:
     """The search of `explore`, with one part for each processor of the cluster. A caller's own connection to Ray is used, and stays open."""
     connected = ray.is_initialized()
     try:
-        return PartsSearch(protocol, options, lambda of_parts: RayFleet(protocol, of_parts, options.workers)).run()
+        return PartsSearch(
+            protocol, options, lambda of_parts: RayFleet(protocol, of_parts, options.workers)
+        ).run()
     finally:
         if not connected:
             ray.shutdown()

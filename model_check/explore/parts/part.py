@@ -77,13 +77,23 @@ class Part(LateExplorer):
         worker = f"the worker on {platform.node()}"
         for name, version in versions(self).items():
             if version != expected[name]:
-                raise IonianError(f"{worker} has another version of {name}: {version}, not {expected[name]}; install the same one on all machines")
+                raise IonianError(
+                    f"{worker} has another version of {name}: {version}, not {expected[name]}; install the same one on all machines"
+                )
         if self.options.save and not self.options.save.about.exists():
-            raise IonianError(f"{worker} does not see {self.options.save.folder}; name a folder that all machines share")
+            raise IonianError(
+                f"{worker} does not see {self.options.save.folder}; name a folder that all machines share"
+            )
 
-    def begin(self, frontier: list[Chunk | Spilled], first: Fingerprints, sealed: list[File]) -> None:
+    def begin(
+        self, frontier: list[Chunk | Spilled], first: Fingerprints, sealed: list[File]
+    ) -> None:
         """Take over a part of a level, and this worker's fingerprints among those of the first states and of the checkpoints."""
-        self.frontier, self.first, self.sealed = frontier, first[owners_of(first, self.parts) == self.number], sealed
+        self.frontier, self.first, self.sealed = (
+            frontier,
+            first[owners_of(first, self.parts) == self.number],
+            sealed,
+        )
         self._fill_table(0)
 
     def _fill_table(self, coming: int) -> None:
@@ -118,7 +128,12 @@ class Part(LateExplorer):
                 self.error, self.frontier = error, []
             if time.monotonic() > end:
                 break
-        return Turn(sum(chunk.count for chunk in self.frontier), self.outcome.generated_states, memory.held(), self.error)
+        return Turn(
+            sum(chunk.count for chunk in self.frontier),
+            self.outcome.generated_states,
+            memory.held(),
+            self.error,
+        )
 
     def send(self) -> list[Fingerprints]:
         """The fingerprints found, for each owner, in order."""
@@ -132,7 +147,11 @@ class Part(LateExplorer):
         count = sum(map(len, batches))
 
         def needed() -> int:
-            return memory.held() + self.own.growth_for(count) + (2 * FINGERPRINT.itemsize + SIEVE_BYTES) * count
+            return (
+                memory.held()
+                + self.own.growth_for(count)
+                + (2 * FINGERPRINT.itemsize + SIEVE_BYTES) * count
+            )
 
         if self.sealed and needed() > self.memory_limit:
             self._fill_table(0)
@@ -147,23 +166,41 @@ class Part(LateExplorer):
 
     def absorb(self, *answers: Bits) -> None:
         """Drop the states that their owners know."""
-        known, counts = np.empty(len(self.owners), np.bool_), np.bincount(self.owners, minlength=self.parts)
-        known[np.argsort(self.owners, kind="stable")] = np.concatenate([np.unpackbits(bits)[:count] for bits, count in zip(answers, counts, strict=True)])
-        self.take_out(np.split(known, np.cumsum([len(found.actions) for found in self.found], dtype=np.int64))[:-1])
+        known, counts = (
+            np.empty(len(self.owners), np.bool_),
+            np.bincount(self.owners, minlength=self.parts),
+        )
+        known[np.argsort(self.owners, kind="stable")] = np.concatenate(
+            [np.unpackbits(bits)[:count] for bits, count in zip(answers, counts, strict=True)]
+        )
+        self.take_out(
+            np.split(
+                known, np.cumsum([len(found.actions) for found in self.found], dtype=np.int64)
+            )[:-1]
+        )
 
     def finish(self, checkpoint: Path | None) -> Share:
         """Make the states that are left this part of the next level, and write them to a checkpoint. The figures then begin at 0 again."""
         share = Share(self.outcome, self.totals, self.violated, sample=self.sample.picked)
         self.sample.picked = []
         if checkpoint is None:
-            share.links = Links(0, [f.children for f in self.found], [f.positions for f in self.found])
+            share.links = Links(
+                0, [f.children for f in self.found], [f.positions for f in self.found]
+            )
             self.end_level()
         else:
             draft = self.write_level(Draft(checkpoint, self.number, self.parts), self.claimed)
             self.end_level()
             share.files = draft.finished(self.frontier)
-            self.sealed = [*self.sealed, *(file for file in share.files if file.kind == "fingerprints")]
-        self.outcome, self.consumed, self.claimed = Outcome(witnesses=dict(self.outcome.witnesses)), 0, []
+            self.sealed = [
+                *self.sealed,
+                *(file for file in share.files if file.kind == "fingerprints"),
+            ]
+        self.outcome, self.consumed, self.claimed = (
+            Outcome(witnesses=dict(self.outcome.witnesses)),
+            0,
+            [],
+        )
         self.totals = {name: np.zeros_like(total) for name, total in self.totals.items()}
         return share
 
@@ -175,7 +212,11 @@ class Part(LateExplorer):
 
     def take(self, *given: list[Chunk]) -> None:
         """Put the states of other workers before and after those that were kept."""
-        self.frontier = [*chain(*given[: self.number]), *self.frontier, *chain(*given[self.number :])]
+        self.frontier = [
+            *chain(*given[: self.number]),
+            *self.frontier,
+            *chain(*given[self.number :]),
+        ]
 
 
 def dealt(chunks: Sequence[Chunk | Spilled], cuts: Sequence[int]) -> list[list[Chunk | Spilled]]:

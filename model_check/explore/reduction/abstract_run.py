@@ -15,7 +15,17 @@ from dataclasses import dataclass, field, replace
 from typing import Any, TypeAlias
 
 from spec.language import Protocol, ir
-from spec.language.types import BOOL, BoolType, EnumType, OptionType, RecordType, SetType, SortType, Type, number_of_elements
+from spec.language.types import (
+    BOOL,
+    BoolType,
+    EnumType,
+    OptionType,
+    RecordType,
+    SetType,
+    SortType,
+    Type,
+    number_of_elements,
+)
 
 
 class _Unknown:
@@ -34,7 +44,11 @@ MOST_VALUES = 32
 
 def elements(protocol: Protocol, type_: Type) -> list[Any]:
     """All elements of a sort, an enumeration or bool, in ascending order, as numbers and truth values."""
-    return [False, True] if type_ == BOOL else list(range(number_of_elements(type_, protocol.context.sizes)))
+    return (
+        [False, True]
+        if type_ == BOOL
+        else list(range(number_of_elements(type_, protocol.context.sizes)))
+    )
 
 
 def values(protocol: Protocol, type_: Type) -> list[Any]:
@@ -96,7 +110,13 @@ class Possibilities:
     parameters of the action or fields of its message, for any set of removed rules.
     """
 
-    def __init__(self, protocol: Protocol, messages: frozenset[str], cells: Iterable[Cell] | None = None, watched: bool = False) -> None:
+    def __init__(
+        self,
+        protocol: Protocol,
+        messages: frozenset[str],
+        cells: Iterable[Cell] | None = None,
+        watched: bool = False,
+    ) -> None:
         self.protocol, self.messages, self.watched = protocol, messages, watched
         self.reading = cells is None
         self.cells = frozenset(cells or ())
@@ -116,7 +136,11 @@ class Possibilities:
     def _parameter(self, binder: ir.Binder) -> Any:
         if isinstance(binder.type, RecordType):
             return Message(binder.name, binder.type)
-        return Free((binder.name,), binder.type) if isinstance(binder.domain, ir.SortDomain) else UNKNOWN
+        return (
+            Free((binder.name,), binder.type)
+            if isinstance(binder.domain, ir.SortDomain)
+            else UNKNOWN
+        )
 
     # --- choosing
 
@@ -126,7 +150,14 @@ class Possibilities:
             if value.key in world.chosen:
                 return [(world.chosen[value.key], world)]
             options = values(self.protocol, value.type)
-            return [(v, World({**world.chosen, value.key: v}, world.now, world.sent, world.more)) for v in options] if options else [(UNKNOWN, world)]
+            return (
+                [
+                    (v, World({**world.chosen, value.key: v}, world.now, world.sent, world.more))
+                    for v in options
+                ]
+                if options
+                else [(UNKNOWN, world)]
+            )
         if isinstance(value, tuple):
             return self._each(value, world, self._force)
         return [(UNKNOWN if isinstance(value, Message) else value, world)]
@@ -136,7 +167,11 @@ class Possibilities:
         """All tuples of the possible values of several items, evaluated in order."""
         found: Outcomes = [((), world)]
         for item in items:
-            found = [((*done, value), after) for done, before in found for value, after in step(item, before)]
+            found = [
+                ((*done, value), after)
+                for done, before in found
+                for value, after in step(item, before)
+            ]
         return found
 
     def _forced(self, parts: Iterable[ir.Expr], world: World) -> Outcomes:
@@ -146,7 +181,14 @@ class Possibilities:
         """Choose the free values. A value with an unknown part is unknown as a whole."""
         found: Outcomes = []
         for given, before in outcomes:
-            found += [(UNKNOWN, before)] if _unknown(given) else [(UNKNOWN if _unknown(v) else v, after) for v, after in self._force(given, before)]
+            found += (
+                [(UNKNOWN, before)]
+                if _unknown(given)
+                else [
+                    (UNKNOWN if _unknown(v) else v, after)
+                    for v, after in self._force(given, before)
+                ]
+            )
         return found
 
     def _one(self, e: ir.Expr, world: World) -> Outcomes:
@@ -187,7 +229,9 @@ class Possibilities:
     def _note(self, variable: str, keys: tuple[ir.Expr, ...], world: World) -> None:
         """Note that a cell is read, if its keys are parameters or fields."""
         for found, _ in self._each(keys, world, self.value):
-            if all(isinstance(k, Free) for k in found) and values(self.protocol, self.variables[variable].value_type):
+            if all(isinstance(k, Free) for k in found) and values(
+                self.protocol, self.variables[variable].value_type
+            ):
                 self.reads[variable, found] = None
 
     def _Field(self, e: ir.Field, world: World) -> Outcomes:
@@ -195,9 +239,23 @@ class Possibilities:
         found: Outcomes = []
         for record, after in self.value(e.record, world):
             if isinstance(record, Message):
-                found.append((Free((record.name, e.name), e.type) if values(self.protocol, e.type) else UNKNOWN, after))
+                found.append(
+                    (
+                        Free((record.name, e.name), e.type)
+                        if values(self.protocol, e.type)
+                        else UNKNOWN,
+                        after,
+                    )
+                )
             else:
-                found.append((UNKNOWN if record is UNKNOWN else record[[n for n, _ in e.record.type.fields].index(e.name)], after))
+                found.append(
+                    (
+                        UNKNOWN
+                        if record is UNKNOWN
+                        else record[[n for n, _ in e.record.type.fields].index(e.name)],
+                        after,
+                    )
+                )
         return found
 
     def _RecordExpr(self, e: ir.RecordExpr, world: World) -> Outcomes:
@@ -207,31 +265,60 @@ class Possibilities:
         return self.value(e.value, world)
 
     def _Unwrap(self, e: ir.Unwrap, world: World) -> Outcomes:
-        return [(UNKNOWN, replace(after, more=True)) if v is None else (v, after) for v, after in self._one(e.option, world)]
+        return [
+            (UNKNOWN, replace(after, more=True)) if v is None else (v, after)
+            for v, after in self._one(e.option, world)
+        ]
 
     def _IsNone(self, e: ir.IsNone, world: World) -> Outcomes:
-        return [(v if v is UNKNOWN else v is None, after) for v, after in self._one(e.option, world)]
+        return [
+            (v if v is UNKNOWN else v is None, after) for v, after in self._one(e.option, world)
+        ]
 
     def _Compare(self, e: ir.Compare, world: World) -> Outcomes:
-        compare = {"==": operator.eq, "!=": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}[e.operator]
-        return [(UNKNOWN if v is UNKNOWN else compare(*v), after) for v, after in self._forced((e.left, e.right), world)]
+        compare = {
+            "==": operator.eq,
+            "!=": operator.ne,
+            "<": operator.lt,
+            "<=": operator.le,
+            ">": operator.gt,
+            ">=": operator.ge,
+        }[e.operator]
+        return [
+            (UNKNOWN if v is UNKNOWN else compare(*v), after)
+            for v, after in self._forced((e.left, e.right), world)
+        ]
 
     def _Extremum(self, e: ir.Extremum, world: World) -> Outcomes:
         choose = min if e.operator == "min" else max
-        return [(v if v is UNKNOWN else choose(v), after) for v, after in self._forced((e.left, e.right), world)]
+        return [
+            (v if v is UNKNOWN else choose(v), after)
+            for v, after in self._forced((e.left, e.right), world)
+        ]
 
     def _Ordinal(self, e: ir.Ordinal, world: World) -> Outcomes:
         return self.value(e.of, world)
 
     def _Member(self, e: ir.Member, world: World) -> Outcomes:
-        return [(v if v is UNKNOWN else v[0] in v[1], after) for v, after in self._forced((e.element, e.set), world)]
+        return [
+            (v if v is UNKNOWN else v[0] in v[1], after)
+            for v, after in self._forced((e.element, e.set), world)
+        ]
 
     def _SetExpr(self, e: ir.SetExpr, world: World) -> Outcomes:
-        return [(v if v is UNKNOWN else frozenset(v), after) for v, after in self._forced(e.elements, world)]
+        return [
+            (v if v is UNKNOWN else frozenset(v), after)
+            for v, after in self._forced(e.elements, world)
+        ]
 
     def _SetOperation(self, e: ir.SetOperation, world: World) -> Outcomes:
-        combine = {"|": frozenset.union, "&": frozenset.intersection, "-": frozenset.difference}[e.operator]
-        return [(v if v is UNKNOWN else combine(*v), after) for v, after in self._forced((e.left, e.right), world)]
+        combine = {"|": frozenset.union, "&": frozenset.intersection, "-": frozenset.difference}[
+            e.operator
+        ]
+        return [
+            (v if v is UNKNOWN else combine(*v), after)
+            for v, after in self._forced((e.left, e.right), world)
+        ]
 
     def _Neighbour(self, e: ir.Neighbour, world: World) -> Outcomes:
         found: Outcomes = []
@@ -282,7 +369,10 @@ class Possibilities:
     def _Call(self, e: ir.Call, world: World) -> Outcomes:
         found: Outcomes = []
         for arguments, after in self._each(e.arguments, world, self.value):
-            saved, self.names = self.names, {p: a for (p, _), a in zip(e.helper.parameters, arguments, strict=True)}
+            saved, self.names = (
+                self.names,
+                {p: a for (p, _), a in zip(e.helper.parameters, arguments, strict=True)},
+            )
             found += self.value(e.helper.body, after)
             self.names = saved
         return found
@@ -300,9 +390,21 @@ class Possibilities:
         for number, statement in enumerate(statements):
             # A let may have another value in each course, so the remaining statements are run for each.
             if isinstance(statement, ir.Let):
-                return [after for world in worlds for after in self._let(statement, statements[number + 1 :], world)]
+                return [
+                    after
+                    for world in worlds
+                    for after in self._let(statement, statements[number + 1 :], world)
+                ]
             if self._matters(statement):
-                worlds = _distinct([after for world in worlds for after in ([world] if self._over(world) else self._statement(statement, world))])
+                worlds = _distinct(
+                    [
+                        after
+                        for world in worlds
+                        for after in (
+                            [world] if self._over(world) else self._statement(statement, world)
+                        )
+                    ]
+                )
         return worlds
 
     def _matters(self, s: ir.Statement) -> bool:
@@ -311,7 +413,10 @@ class Possibilities:
             return True
         if id(s) not in self.mattering:
             inner = (item for item in ir.walk(s) if isinstance(item, ir.Statement))
-            self.mattering[id(s)] = any(isinstance(item, ir.Require) or getattr(item, "variable", "") in self.followed for item in inner)
+            self.mattering[id(s)] = any(
+                isinstance(item, ir.Require) or getattr(item, "variable", "") in self.followed
+                for item in inner
+            )
         return self.mattering[id(s)]
 
     def _over(self, world: World) -> bool:
@@ -362,7 +467,10 @@ class Possibilities:
     def _perform(self, s: ir.Perform, world: World) -> list[World]:
         found: list[World] = []
         for arguments, after in self._each(s.arguments, world, self.value):
-            saved, self.names = self.names, {p: a for (p, _), a in zip(s.procedure.parameters, arguments, strict=True)}
+            saved, self.names = (
+                self.names,
+                {p: a for (p, _), a in zip(s.procedure.parameters, arguments, strict=True)},
+            )
             found += self._all(s.procedure.body, [after])
             self.names = saved
         return found
@@ -372,12 +480,23 @@ class Possibilities:
             # Whether adding or removing a member changes a set depends on its contents.
             if not isinstance(s, ir.Store):
                 self._note(s.variable, s.keys, world)
-            return [after for _, after in self.value(s.value if isinstance(s, ir.Store) else s.element, world)]
+            return [
+                after
+                for _, after in self.value(s.value if isinstance(s, ir.Store) else s.element, world)
+            ]
         if s.variable not in self.followed:
-            return self._send(s, world) if isinstance(s, ir.Insert) and s.variable in self.messages else [replace(world, more=True)]
+            return (
+                self._send(s, world)
+                if isinstance(s, ir.Insert) and s.variable in self.messages
+                else [replace(world, more=True)]
+            )
         found: list[World] = []
         for keys, before in self._forced(s.keys, world):
-            touched = [c for c in self.cells if c[0] == s.variable and (keys is UNKNOWN or len(keys) < len(c[1]) or c[1] == keys)]
+            touched = [
+                c
+                for c in self.cells
+                if c[0] == s.variable and (keys is UNKNOWN or len(keys) < len(c[1]) or c[1] == keys)
+            ]
             worlds = [before] if touched else [replace(before, more=True)]
             for cell in touched:
                 certain = len(touched) == 1 and keys is not UNKNOWN and len(keys) == len(cell[1])
@@ -385,7 +504,9 @@ class Possibilities:
             found += worlds
         return found
 
-    def _put(self, s: ir.Store | ir.Insert | ir.Remove, cell: Cell, world: World, certain: bool) -> list[World]:
+    def _put(
+        self, s: ir.Store | ir.Insert | ir.Remove, cell: Cell, world: World, certain: bool
+    ) -> list[World]:
         """Assign the new value to a cell; any value if the statement does not determine it."""
         type_ = self.variables[s.variable].value_type
         courses: Outcomes = [(UNKNOWN, world)]
@@ -394,19 +515,30 @@ class Possibilities:
         elif certain and isinstance(s, (ir.Insert, ir.Remove)):
             old = world.now.get(cell, Free(cell, type_))
             courses = [
-                (UNKNOWN if _unknown((v, held)) else (held | set(v) if isinstance(s, ir.Insert) else held - set(v)), after)
+                (
+                    UNKNOWN
+                    if _unknown((v, held))
+                    else (held | set(v) if isinstance(s, ir.Insert) else held - set(v)),
+                    after,
+                )
                 for v, before in self._forced((s.element,), world)
                 for held, after in self._force(old, before)
             ]
         return [
-            replace(after, now={**after.now, cell: new}, more=after.more or (v is UNKNOWN and self.watched))
+            replace(
+                after,
+                now={**after.now, cell: new},
+                more=after.more or (v is UNKNOWN and self.watched),
+            )
             for v, after in courses
             for new in (values(self.protocol, type_) if v is UNKNOWN and not self.watched else [v])
         ]
 
     def _send(self, s: ir.Insert, world: World) -> list[World]:
         return [
-            replace(after, more=True) if v is UNKNOWN or _unknown(v) else replace(after, sent=after.sent | {(s.variable, v[0])})
+            replace(after, more=True)
+            if v is UNKNOWN or _unknown(v)
+            else replace(after, sent=after.sent | {(s.variable, v[0])})
             for v, after in self._forced((s.element,), world)
         ]
 

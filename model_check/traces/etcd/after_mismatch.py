@@ -38,14 +38,21 @@ def take_as_given(replay: Replay, event: Event) -> None:
             given.deliver(event.wire, "queued")
     following = replay.following()
     if following is None or following.name != "Commit":
-        replay.run.assign("recount", n, False)  # the node does not look for committed entries, so nothing waits for it
+        replay.run.assign(
+            "recount", n, False
+        )  # the node does not look for committed entries, so nothing waits for it
 
 
 class _Permissive(Replay):
     """A replay that continues another one, and takes what a line shows as given."""
 
     def __init__(self, strict: Replay, event: Event) -> None:
-        self.cluster, self.run, self.phases, self.sent = strict.cluster, strict.run, strict.phases, strict.sent
+        self.cluster, self.run, self.phases, self.sent = (
+            strict.cluster,
+            strict.run,
+            strict.phases,
+            strict.sent,
+        )
         self.position, self.quiet = strict.position, True
         self._log = tuple(self.run.peek("log", self.cluster.nodes[event.node]))
         """The node's log before the line."""
@@ -105,7 +112,16 @@ class _Permissive(Replay):
         entries = (*log[prev:last], *(Entry(Term(m.term), None),) * (last - max(len(log), prev)))
         window = Window(Index, prev, entries) if m.entries else Window(Index, 0, ())
         return Message(
-            kind, Term(m.term), source, self.cluster.nodes[m.target], Index(m.index), Term(m.log_term), window, Index(m.commit), m.reject, Index(m.hint)
+            kind,
+            Term(m.term),
+            source,
+            self.cluster.nodes[m.target],
+            Index(m.index),
+            Term(m.log_term),
+            window,
+            Index(m.commit),
+            m.reject,
+            Index(m.hint),
         )
 
     def _set_log(self, n: Node, length: int) -> None:
@@ -119,10 +135,17 @@ class _Permissive(Replay):
     def _set_role(self, n: Node, role: Role) -> None:
         run = self.run
         run.assign("role", n, Role.CANDIDATE if role == Role.LEADER else role)
-        for name, value in (("handling", None), ("asking", Set()), ("opening", False), ("recount", False)):
+        for name, value in (
+            ("handling", None),
+            ("asking", Set()),
+            ("opening", False),
+            ("recount", False),
+        ):
             run.assign(name, n, value)
         if role == Role.LEADER:
-            run.assign("handling", n, next(iter(run.peek("network")), None))  # a candidate wins when it has received a message
+            run.assign(
+                "handling", n, next(iter(run.peek("network")), None)
+            )  # a candidate wins when it has received a message
             self.take("become_leader", n)
 
     def set_members(self, n: Node, voters: tuple[int, ...], old_voters: tuple[int, ...]) -> None:
@@ -130,4 +153,6 @@ class _Permissive(Replay):
         config: Config = self.run.peek("config", n)
         new, old = self.cluster.members(voters), self.cluster.members(old_voters)
         if (config.incoming, config.outgoing) != (new, old):
-            self.run.assign("config", n, Config(new, old, config.learners - new, config.learners_next))
+            self.run.assign(
+                "config", n, Config(new, old, config.learners - new, config.learners_next)
+            )

@@ -24,7 +24,10 @@ def accept(replay: Replay, event: Event, n: Node) -> None:
         # The lines of changes come first in a batch.
         replay.drop_batch(n)
     replay.shows(event, n, "propose")
-    first, *_ = [_propose(replay, n, proposal, False) for proposal in (*(c for c in batch if c is not None and item is not None), item)]
+    first, *_ = [
+        _propose(replay, n, proposal, False)
+        for proposal in (*(c for c in batch if c is not None and item is not None), item)
+    ]
     replay.run.back(first)
     replay.now(n, batch=(*batch, item))
 
@@ -60,7 +63,9 @@ def _append_without_changes(replay: Replay, event: Event, n: Node) -> None:
     _append(replay, event, n, commands, False)
 
 
-def _append(replay: Replay, event: Event, n: Node, batch: tuple[Proposal, ...], joint: bool) -> None:
+def _append(
+    replay: Replay, event: Event, n: Node, batch: tuple[Proposal, ...], joint: bool
+) -> None:
     if not batch and event.log == len(replay.run.peek("log", n)):
         why = f"node {event.node} must not acknowledge entry {event.log} to itself again: it has appended nothing since"
         raise TraceMismatch("acknowledge", f"log > {event.log}", why)
@@ -81,4 +86,6 @@ def _propose(replay: Replay, n: Node, item: Proposal, joint: bool) -> int:
     if item == _UNTRACED and not joint and replay.run.peek("config", n).outgoing:
         return pass_over(replay, n, "propose_leave", n)
     change = replay.cluster.change(item, joint)
-    return pass_over(replay, n, "propose_change", n, change.voters, change.learners, change.removed, change.joint)
+    return pass_over(
+        replay, n, "propose_change", n, change.voters, change.learners, change.removed, change.joint
+    )

@@ -72,7 +72,9 @@ def behaviour(
     verdict, _, _ = checker.check(invalid)
     cluster = checker.replay.cluster
     run = Run(cluster.protocol, initial_state(cluster))
-    for step, line in _steps_with_lines(checker.replay.run) if verdict == "valid" else checker.farthest_steps:
+    for step, line in (
+        _steps_with_lines(checker.replay.run) if verdict == "valid" else checker.farthest_steps
+    ):
         run.line = line
         run.take(step.action, *(value for _, value in step.arguments))
     return run.behaviour(most), tuple(str(number) for number in cluster.nodes)
@@ -165,7 +167,9 @@ class TraceChecker:
         self._past: dict[Node, Choices] = dict.fromkeys(self.replay.phases, _NONE)
         self._origin: dict[WireMessage | ConfigAt, Choices] = {}
         # Combinations of explanations that have failed: latest line -> its explanation -> the others {line: explanation}, and the failures.
-        self._failed: defaultdict[int, dict[WayKey, list[tuple[dict[int, WayKey], Outcome]]]] = defaultdict(dict)
+        self._failed: defaultdict[int, dict[WayKey, list[tuple[dict[int, WayKey], Outcome]]]] = (
+            defaultdict(dict)
+        )
         # For each set of failures, the choices that the heuristic takes to be irrelevant.
         self._irrelevant: defaultdict[Outcome, set[int]] = defaultdict(set)
         # The choices whose explanations have all been tried for the farthest failure.
@@ -203,7 +207,11 @@ class TraceChecker:
     def go_on(self) -> None:
         """Take the invalid line as given, and go to the next one. The explanations of all lines before it are final."""
         replay, (state, phases) = self.replay, self._before
-        replay.run, replay.phases, replay.position = Run(replay.cluster.protocol, state), phases, self.farthest
+        replay.run, replay.phases, replay.position = (
+            Run(replay.cluster.protocol, state),
+            phases,
+            self.farthest,
+        )
         take_as_given(replay, self.events[self.farthest])
         replay.position += 1
         self._forget_choices()
@@ -219,7 +227,16 @@ class TraceChecker:
         found = ways(replay, event, replay.cluster.nodes[event.node])
         if len(found) <= 1:
             return _Choice(replay.position, replay.run.mark(), {}, {}, iter(found), _NONE)
-        self._choices.append(_Choice(replay.position, replay.run.mark(), self._phases, dict(self._past), iter(found), self._depends_on(event)))
+        self._choices.append(
+            _Choice(
+                replay.position,
+                replay.run.mark(),
+                self._phases,
+                dict(self._past),
+                iter(found),
+                self._depends_on(event),
+            )
+        )
         return self._choices[-1]
 
     def _finds_way(self, choice: _Choice) -> bool:
@@ -229,7 +246,11 @@ class TraceChecker:
         refusal: TraceMismatch | None = None
         applied = replay.run.peek("applied", replay.cluster.nodes[event.node])
         for way in choice.ways:
-            known = self._known_failure(choice.position, way.args) if choice.position in self._failed else None
+            known = (
+                self._known_failure(choice.position, way.args)
+                if choice.position in self._failed
+                else None
+            )
             if known is not None:
                 choice.blamed |= known[0]
                 choice.led.add(known[1])
@@ -238,7 +259,17 @@ class TraceChecker:
                 way()
             except TraceMismatch as mismatch:
                 refusal = refusal or mismatch
-                choice.led.add(frozenset({(choice.position, mismatch.action, "" if mismatch.place else mismatch.conjunct)}))
+                choice.led.add(
+                    frozenset(
+                        {
+                            (
+                                choice.position,
+                                mismatch.action,
+                                "" if mismatch.place else mismatch.conjunct,
+                            )
+                        }
+                    )
+                )
                 choice.blamed |= self._depends_on(event, mismatch)
                 replay.run.back(choice.mark)
                 replay.phases.update(choice.phases)
@@ -251,7 +282,10 @@ class TraceChecker:
         if choice.position > self.farthest:
             self.farthest = choice.position
             self._tried.clear()
-            self.farthest_steps, self._before = _steps_with_lines(replay.run), (replay.run.state, self._phases)
+            self.farthest_steps, self._before = (
+                _steps_with_lines(replay.run),
+                (replay.run.state, self._phases),
+            )
             why = "every way to explain this line contradicts an earlier line"
             refusal = refusal or TraceMismatch("", "", why)
             self.invalid_line = self._invalid_line(event, refusal)
@@ -278,7 +312,9 @@ class TraceChecker:
         *others, latest = blamed
         latest.led.add(outcome)
         self.retries += 1
-        self._failed[latest.position].setdefault(latest.taken, []).append(({c.position: c.taken for c in others}, outcome))
+        self._failed[latest.position].setdefault(latest.taken, []).append(
+            ({c.position: c.taken for c in others}, outcome)
+        )
         latest.blamed |= frozenset(c.position for c in others)
         del self._choices[self._choices.index(latest) + 1 :]
         self.replay.run.back(latest.mark)
@@ -292,7 +328,14 @@ class TraceChecker:
         if found is None:
             return None
         taken = {c.position: c.taken for c in self._choices}
-        return next(((frozenset(others), outcome) for others, outcome in found if others.items() <= taken.items()), None)
+        return next(
+            (
+                (frozenset(others), outcome)
+                for others, outcome in found
+                if others.items() <= taken.items()
+            ),
+            None,
+        )
 
     # --- what depends on what
 
@@ -303,7 +346,9 @@ class TraceChecker:
         n, m = self.replay.cluster.nodes[event.node], event.message
         found = self._past[n]
         if m is not None and event.name.startswith("Receive"):
-            return found | self._origin.get(m, _NONE) | self._past[self.replay.cluster.nodes[m.source]]
+            return (
+                found | self._origin.get(m, _NONE) | self._past[self.replay.cluster.nodes[m.source]]
+            )
         if event.name == "InitState" or (event.name == "ApplyConfChange" and not event.conf[0]):
             return found | self._of_configs(Index(0))
         if m is None or m.type == "MsgSnap" or m.source == m.target:
@@ -312,7 +357,13 @@ class TraceChecker:
 
     def _of_configs(self, first: Index) -> Choices:
         """The choices on which the recorded configurations from position `first` on depend."""
-        return _NONE.union(*(self._origin.get(c, _NONE) for c in self.replay.run.peek("configs") if c.index >= first))
+        return _NONE.union(
+            *(
+                self._origin.get(c, _NONE)
+                for c in self.replay.run.peek("configs")
+                if c.index >= first
+            )
+        )
 
     def _note(self, event: Event, choice: _Choice, applied: Index) -> None:
         """Record the choices on which the node depends after its line."""
@@ -328,7 +379,11 @@ class TraceChecker:
             past |= self._of_configs(Index(0))
         elif self.replay.run.peek("applied", n) != applied:
             past |= self._of_configs(min(self.replay.run.peek("applied", n), applied + 1))
-            self._origin.update((member, past) for name, _, member in self.replay.run.added(choice.mark) if name == "configs")
+            self._origin.update(
+                (member, past)
+                for name, _, member in self.replay.run.added(choice.mark)
+                if name == "configs"
+            )
         if m is not None and event.name.startswith("Send"):
             origin = self._origin.setdefault(m, past)
             if origin is not past:

@@ -11,7 +11,14 @@ from itertools import takewhile
 from typing import Any
 
 from model_check.behaviour.run import Run
-from model_check.traces.etcd.lines import ACTIONS, MOST_NODES, NOBODY, Event, WireMessage, named_nodes
+from model_check.traces.etcd.lines import (
+    ACTIONS,
+    MOST_NODES,
+    NOBODY,
+    Event,
+    WireMessage,
+    named_nodes,
+)
 from spec.etcd_raft.protocol import EtcdRaft
 from spec.etcd_raft.records import Change, Config, Kind, Message, Node, Write
 from spec.language import Scope, Set
@@ -42,7 +49,9 @@ class TracedCluster:
         numbers = sorted(named_nodes(events).union(self.peers))
         self.nodes = {number: Node(i) for i, number in enumerate(numbers)}
         self.ids = {node: number for number, node in self.nodes.items()}
-        self.protocol = EtcdRaft(Scope(node=max(len(numbers), 1), term=_UNBOUNDED, index=_UNBOUNDED, slot=_UNBOUNDED))
+        self.protocol = EtcdRaft(
+            Scope(node=max(len(numbers), 1), term=_UNBOUNDED, index=_UNBOUNDED, slot=_UNBOUNDED)
+        )
         self.shown = cache(self._shown)
         self._asked = self._first_pre_votes()
 
@@ -90,7 +99,12 @@ class TracedCluster:
     def describe(self, run: Run, n: Node) -> tuple[tuple[str, str], ...]:
         """A node's state in the trace's terms, with the votes of a candidate or the matchIndex values of a leader."""
         config: Config = run.peek("config", n)
-        vote, m, log, role = run.peek("vote", n), run.peek("handling", n), run.peek("log", n), run.peek("role", n).name
+        vote, m, log, role = (
+            run.peek("vote", n),
+            run.peek("handling", n),
+            run.peek("log", n),
+            run.peek("role", n).name,
+        )
         state = {
             "term": run.peek("term", n),
             "vote": 0 if vote is None else self.ids[vote],
@@ -103,9 +117,15 @@ class TracedCluster:
             state["old voters"] = list(self.shown(config.outgoing))
         if m is not None:
             wire = self.wire(m)
-            state["received"] = f"{wire.type} from {wire.source} (term {wire.term}, index {wire.index}, logTerm {wire.log_term}, entries {wire.entries})"
+            state["received"] = (
+                f"{wire.type} from {wire.source} (term {wire.term}, index {wire.index}, logTerm {wire.log_term}, entries {wire.entries})"
+            )
         if role == "LEADER":
-            state["match"] = ", ".join(f"{self.ids[p]}: {run.peek('match_index', n, p)}" for p in self.ids if run.peek("next_index", n, p) > 0)
+            state["match"] = ", ".join(
+                f"{self.ids[p]}: {run.peek('match_index', n, p)}"
+                for p in self.ids
+                if run.peek("next_index", n, p) > 0
+            )
         if role == "CANDIDATE":
             state["votes from"] = list(self.shown(run.value("granted", n)))
         return tuple((name, str(value)) for name, value in state.items())
@@ -119,7 +139,10 @@ class TracedCluster:
 
     def later(self, position: int, *ends: str) -> Iterator[Event]:
         """The next lines of the same node. They stop before a line with a name in `ends`."""
-        return takewhile(lambda event: event.name not in ends, self.lines_of(self.events[position].node, position))
+        return takewhile(
+            lambda event: event.name not in ends,
+            self.lines_of(self.events[position].node, position),
+        )
 
     def next_append(self, position: int, target: int) -> WireMessage | None:
         """The next MsgApp that the leader at `position` sends to `target`; None if it sends none before it loses its role."""
@@ -154,10 +177,21 @@ class TracedCluster:
 
         The node's own next lines count. Lines of other nodes count only if the change was proposed once.
         """
-        old, new, outgoing = (self.shown(before.incoming), self.shown(before.outgoing)), self.shown(after.incoming), self.shown(after.outgoing)
-        if any(event.name == "ApplyConfChange" and (event.conf, event.new_conf) == (old, new) for event in self.later(position, "Ready", "InitState")):
+        old, new, outgoing = (
+            (self.shown(before.incoming), self.shown(before.outgoing)),
+            self.shown(after.incoming),
+            self.shown(after.outgoing),
+        )
+        if any(
+            event.name == "ApplyConfChange" and (event.conf, event.new_conf) == (old, new)
+            for event in self.later(position, "Ready", "InitState")
+        ):
             return True
-        if before == after or old == (new, outgoing) or self._proposed[change.voters, change.learners, change.removed] > 1:
+        if (
+            before == after
+            or old == (new, outgoing)
+            or self._proposed[change.voters, change.learners, change.removed] > 1
+        ):
             return False
         return not self._applied.isdisjoint({(old, new, outgoing), (old, new, None)})
 
@@ -186,14 +220,22 @@ class TracedCluster:
 
     def applies_founding(self, position: int) -> bool:
         """Whether later lines of the node certainly apply a founding entry: they apply a change while only founding entries are committed."""
-        early = takewhile(lambda event: event.commit <= len(self.peers), self.later(position, "InitState"))
+        early = takewhile(
+            lambda event: event.commit <= len(self.peers), self.later(position, "InitState")
+        )
         return any(event.name == "ApplyConfChange" for event in early)
 
     def repeats_from(self, position: int) -> int:
         """Count the node's lines, from `position` to its next Ready, that apply a change without changing the voters."""
         first = self.events[position]
-        unchanged = takewhile(lambda event: event.name not in ("Ready", "InitState") and event.conf == first.conf, self.lines_of(first.node, position - 1))
-        return sum(event.name == "ApplyConfChange" and event.new_conf == event.conf[0] for event in unchanged)
+        unchanged = takewhile(
+            lambda event: event.name not in ("Ready", "InitState") and event.conf == first.conf,
+            self.lines_of(first.node, position - 1),
+        )
+        return sum(
+            event.name == "ApplyConfChange" and event.new_conf == event.conf[0]
+            for event in unchanged
+        )
 
     @cached_property
     def _applied(self) -> frozenset[tuple[Any, ...]]:
@@ -207,17 +249,23 @@ class TracedCluster:
     @cached_property
     def _proposed(self) -> Counter[tuple[frozenset[Node], ...]]:
         """How often each change was proposed."""
-        changes = (self.change(event.changes, False) for event in self.events if event.name == "ChangeConf")
+        changes = (
+            self.change(event.changes, False) for event in self.events if event.name == "ChangeConf"
+        )
         return Counter((c.voters, c.learners, c.removed) for c in changes)
 
     def change(self, changes: tuple[tuple[str, int], ...], joint: bool) -> Change:
         """The spec's change for the changes in a proposal's line."""
         # The last action for a node counts. An action for nobody is one that the application has replaced with an empty one.
         last = {number: action for action, number in changes if number != NOBODY}
-        voters, removed, learners = (self.members(number for number in last if last[number] == action) for action in ACTIONS)
+        voters, removed, learners = (
+            self.members(number for number in last if last[number] == action) for action in ACTIONS
+        )
         return Change(voters, learners, removed, joint, False)
 
-    def joint_or_not(self, changes: tuple[tuple[str, int], ...], n: Node, position: int) -> tuple[bool, ...]:
+    def joint_or_not(
+        self, changes: tuple[tuple[str, int], ...], n: Node, position: int
+    ) -> tuple[bool, ...]:
         """Whether a change may use a joint configuration, likelier answer first.
 
         For a change with one part, only the line that applies it shows this.
@@ -242,7 +290,11 @@ class TracedCluster:
                 crashed = crashed or event.node == self.ids[n]
             elif event.name == "ApplyConfChange" and event.node == self.ids[n] and not crashed:
                 return later
-            elif event.name == "ApplyConfChange" and event.commit > self.events[position].log and (others is None or self.outgoing_after(later)):
+            elif (
+                event.name == "ApplyConfChange"
+                and event.commit > self.events[position].log
+                and (others is None or self.outgoing_after(later))
+            ):
                 others = later
         return others
 
@@ -250,7 +302,12 @@ class TracedCluster:
         """The founding members in the order in which they were added, read from the first node that was set up with them."""
         peers: list[int] = []
         for event in self.events:
-            if event.name == "ApplyConfChange" and event.term == 1 and event.conf[0] == tuple(sorted(peers)) and len(event.new_conf) == len(peers) + 1:
+            if (
+                event.name == "ApplyConfChange"
+                and event.term == 1
+                and event.conf[0] == tuple(sorted(peers))
+                and len(event.new_conf) == len(peers) + 1
+            ):
                 new = set(event.new_conf) - set(peers)
                 if len(new) != 1 or event.commit != event.log:
                     break
@@ -264,8 +321,15 @@ class TracedCluster:
 
         Empty if the lines are not the beginning of a cluster.
         """
-        ends = [self.events[last] for *_, last in self._positions.values() if self.events[last].term == 1]
-        if not ends or any(event.name not in ("InitState", "BecomeFollower", "ApplyConfChange") for event in self.events):
+        ends = [
+            self.events[last]
+            for *_, last in self._positions.values()
+            if self.events[last].term == 1
+        ]
+        if not ends or any(
+            event.name not in ("InitState", "BecomeFollower", "ApplyConfChange")
+            for event in self.events
+        ):
             return []
         found = [*found, *sorted({event.node for event in ends}.difference(found))]
         named = named_nodes(self.events)

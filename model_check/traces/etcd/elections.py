@@ -50,7 +50,15 @@ def _heard(replay: Replay, term: Term, n: Node) -> Reached:
     reached = replay.run.peek("reached")
     heard = next((x for x in said if x in reached), None)
     if heard is None:
-        heard = next((x for x in said if replay.run.peek("term", x.node) == term and replay.hands_out_before_its_line(x.node)), None)
+        heard = next(
+            (
+                x
+                for x in said
+                if replay.run.peek("term", x.node) == term
+                and replay.hands_out_before_its_line(x.node)
+            ),
+            None,
+        )
     return heard or next(iter(said), Reached(term, n))
 
 
@@ -93,8 +101,17 @@ def send_response(replay: Replay, event: Event, n: Node) -> None:
 def forget_before_vote(replay: Replay, event: Event, n: Node) -> None:
     """A follower grants a vote although it knew a leader in this term: its application called `ForgetLeader` before."""
     m = event.wire
-    if m.type != "MsgVote" or m.term != event.term or replay.run.peek("lead", n) is None or replay.run.peek("vote", n) is not None:
+    if (
+        m.type != "MsgVote"
+        or m.term != event.term
+        or replay.run.peek("lead", n) is None
+        or replay.run.peek("vote", n) is not None
+    ):
         return
     following = replay.following()
-    if following is not None and following.name == "SendRequestVoteResponse" and not following.wire.reject:
+    if (
+        following is not None
+        and following.name == "SendRequestVoteResponse"
+        and not following.wire.reject
+    ):
         replay.take("forget_leader", n)

@@ -21,9 +21,25 @@ _EMPTY: Preset = (Disk(Term(0), None, Window(Index, 0, ()), Index(0)), Index(0),
 def initial_state(cluster: TracedCluster) -> State:
     """The state of all nodes, as their first lines show it."""
     base = dict(cluster.protocol.initial_state(Set(cluster.nodes.values()), Set(), False).items())
-    presets = {number: _preset(cluster, number) for number in dict.fromkeys(event.node for event in cluster.events)}
+    presets = {
+        number: _preset(cluster, number)
+        for number in dict.fromkeys(event.node for event in cluster.events)
+    }
     shared = _config_of_all(cluster, presets)
-    per_node: dict[str, dict[Any, Any]] = {name: {} for name in ("term", "vote", "log", "compacted", "commit", "config", "applied", "handed_out", "disk")}
+    per_node: dict[str, dict[Any, Any]] = {
+        name: {}
+        for name in (
+            "term",
+            "vote",
+            "log",
+            "compacted",
+            "commit",
+            "config",
+            "applied",
+            "handed_out",
+            "disk",
+        )
+    }
     configs, known_commits = {ConfigAt(Index(0), nobody())}, set()
     for number, node in cluster.nodes.items():
         disk, commit, config = presets.get(number, _EMPTY)
@@ -31,19 +47,39 @@ def initial_state(cluster: TracedCluster) -> State:
         configs.add(ConfigAt(disk.compacted, config))
         known_commits.add(KnownCommit(node, Slot(0), commit))
         log = Seq(Index, 0, disk.log.entries)
-        values = (disk.term, disk.vote, log, disk.compacted, commit, config, disk.compacted, disk.compacted, disk)
+        values = (
+            disk.term,
+            disk.vote,
+            log,
+            disk.compacted,
+            commit,
+            config,
+            disk.compacted,
+            disk.compacted,
+            disk,
+        )
         for name, value in zip(per_node, values, strict=True):
             per_node[name][node] = value
     base.update({name: Map(values) for name, values in per_node.items()})
-    founding = tuple(Entry(Term(1), Change(Set({cluster.nodes[p]}), Set(), Set(), False, False)) for p in cluster.peers)
-    base.update(founding=Seq(Index, 0, founding), founders=Config(cluster.members(cluster.peers), Set(), Set(), Set()) if cluster.peers else shared)
+    founding = tuple(
+        Entry(Term(1), Change(Set({cluster.nodes[p]}), Set(), Set(), False, False))
+        for p in cluster.peers
+    )
+    base.update(
+        founding=Seq(Index, 0, founding),
+        founders=Config(cluster.members(cluster.peers), Set(), Set(), Set())
+        if cluster.peers
+        else shared,
+    )
     base.update(configs=Set(configs), known_commits=Set(known_commits))
     return EtcdRaft.state_of(**base)  # type: ignore[return-value]  # a state of any protocol to the type checker
 
 
 def _preset(cluster: TracedCluster, node: int) -> Preset:
     """What was on a node's disk before its first start: the disk, a commit index, and the configuration with its voters."""
-    life = list(islice(dropwhile(lambda event: event.name != "InitState", cluster.lines_of(node, -1)), 3))
+    life = list(
+        islice(dropwhile(lambda event: event.name != "InitState", cluster.lines_of(node, -1)), 3)
+    )
     if not life:
         return _EMPTY
     start = life[0]
@@ -58,7 +94,11 @@ def _preset(cluster: TracedCluster, node: int) -> Preset:
     vote = cluster.nodes.get(begun.vote) if begun else None
     commit = max(begun.commit if begun else 0, start.commit)
     log = Window(Index, 0, (entry,) * start.log)
-    return Disk(Term(term), vote, log, Index(min(start.commit, start.log))), Index(min(commit, start.log)), config
+    return (
+        Disk(Term(term), vote, log, Index(min(start.commit, start.log))),
+        Index(min(commit, start.log)),
+        config,
+    )
 
 
 def _term_of_presets(events: list[Event], last: int, term: int) -> int:
@@ -69,7 +109,9 @@ def _term_of_presets(events: list[Event], last: int, term: int) -> int:
         m = event.message
         if m is None or not event.name.startswith("Send"):
             continue
-        if (m.index == last and m.type in ("MsgApp", "MsgVote")) or (m.reject and m.hint == last and m.type == "MsgAppResp"):
+        if (m.index == last and m.type in ("MsgApp", "MsgVote")) or (
+            m.reject and m.hint == last and m.type == "MsgAppResp"
+        ):
             return m.log_term
     return min(term, 1)
 
@@ -78,8 +120,17 @@ def _config_of_all(cluster: TracedCluster, presets: dict[int, Preset]) -> Config
     """The configuration on the prepared disks. Its learners start with it, but are not among its voters."""
     for _, _, config in presets.values():
         if config.incoming:
-            holders = [number for number, (_, _, other) in presets.items() if other.incoming == config.incoming and _is_contacted_early(cluster.events, number)]
-            return Config(config.incoming, config.outgoing, cluster.members(holders) - config.incoming - config.outgoing, Set())
+            holders = [
+                number
+                for number, (_, _, other) in presets.items()
+                if other.incoming == config.incoming and _is_contacted_early(cluster.events, number)
+            ]
+            return Config(
+                config.incoming,
+                config.outgoing,
+                cluster.members(holders) - config.incoming - config.outgoing,
+                Set(),
+            )
     return nobody()
 
 

@@ -26,7 +26,17 @@ WITH_MESSAGE = {
     "SendRequestVoteResponse": ("MsgVoteResp",),
     "ReceiveRequestVoteResponse": ("MsgVoteResp",),
 }
-WITHOUT_MESSAGE = ("InitState", "BecomeFollower", "BecomeCandidate", "BecomeLeader", "Commit", "Replicate", "ChangeConf", "ApplyConfChange", "Ready")
+WITHOUT_MESSAGE = (
+    "InitState",
+    "BecomeFollower",
+    "BecomeCandidate",
+    "BecomeLeader",
+    "Commit",
+    "Replicate",
+    "ChangeConf",
+    "ApplyConfChange",
+    "Ready",
+)
 ACTIONS = ("AddNewServer", "RemoveServer", "AddLearner")
 _NAMES = (*WITH_MESSAGE, *WITHOUT_MESSAGE)
 _WORDS = (*_NAMES, *ROLES, *ACTIONS, *(name for types in WITH_MESSAGE.values() for name in types))
@@ -91,21 +101,37 @@ class Event:
     def nodes(self) -> set[int]:
         """All nodes that the line names."""
         ends = () if self.message is None else (self.message.source, self.message.target)
-        return {self.node, self.vote, *self.conf[0], *self.conf[1], *self.new_conf, *(number for _, number in self.changes), *ends} - {NOBODY}
+        return {
+            self.node,
+            self.vote,
+            *self.conf[0],
+            *self.conf[1],
+            *self.new_conf,
+            *(number for _, number in self.changes),
+            *ends,
+        } - {NOBODY}
 
 
-def read_etcd_events(lines: Iterable[tuple[int, str]], quickly: Callable[[int, str], Event | None] | None = None) -> list[Event]:
+def read_etcd_events(
+    lines: Iterable[tuple[int, str]], quickly: Callable[[int, str], Event | None] | None = None
+) -> list[Event]:
     """Decode numbered lines. Raises BadLine if a line is malformed. `quickly` is the shortcut of `usual_lines.py`."""
     events: list[Event] = []
     file = as_file(lines)
-    for line, event in RECORDS.decoded(file, lambda line, found: decode(line, found, file.skipped_fields)[0], quickly):
+    for line, event in RECORDS.decoded(
+        file, lambda line, found: decode(line, found, file.skipped_fields)[0], quickly
+    ):
         events.append(event if event.line == line else replace(event, line=line))
     if len(named_nodes(events)) > MOST_NODES:
         nodes: set[int] = set()
         for event in events:
             nodes |= event.nodes
             if len(nodes) > MOST_NODES:
-                raise BadLine(event.line, "event", f"names one node too many: a trace can have at most {MOST_NODES} nodes")
+                raise BadLine(
+                    event.line,
+                    "event",
+                    f"names one node too many: a trace can have at most {MOST_NODES} nodes",
+                )
     return events
 
 
@@ -116,10 +142,14 @@ def named_nodes(events: Sequence[Event]) -> set[int]:
     nodes |= {m.source for m in messages} | {m.target for m in messages}
     for incoming, outgoing in {event.conf for event in events}:
         nodes.update(incoming, outgoing)
-    return nodes.union(*(event.nodes for event in events if event.new_conf or event.changes)) - {NOBODY}
+    return nodes.union(*(event.nodes for event in events if event.new_conf or event.changes)) - {
+        NOBODY
+    }
 
 
-def decode(line: int, found: dict[str, Any], skipped: dict[str, None]) -> tuple[Event, dict[str, Any]]:
+def decode(
+    line: int, found: dict[str, Any], skipped: dict[str, None]
+) -> tuple[Event, dict[str, Any]]:
     """The event in a line's JSON object, and its fields in the library's spelling."""
     fields = field(line, outer_fields(line, found, skipped), "event", dict)
     if not may_have_other_fields(fields):
@@ -138,7 +168,11 @@ def _event(line: int, event: Mapping[str, Any]) -> Event:
     prop = event.get("prop") or {}
     if not isinstance(prop, dict):
         raise BadLine(line, "event.prop", "must be an object")
-    message = _message(line, field(line, event, "msg", dict, "event."), WITH_MESSAGE[name]) if name in WITH_MESSAGE else None
+    message = (
+        _message(line, field(line, event, "msg", dict, "event."), WITH_MESSAGE[name])
+        if name in WITH_MESSAGE
+        else None
+    )
     changes, new_conf = _changes(line, name, prop)
     return Event(
         line=line,
@@ -153,7 +187,9 @@ def _event(line: int, event: Mapping[str, Any]) -> Event:
         message=message,
         changes=changes,
         new_conf=new_conf,
-        own_progress=_own_progress(line, prop) if message is not None and name.startswith("Send") and message.type == "MsgApp" else None,
+        own_progress=_own_progress(line, prop)
+        if message is not None and name.startswith("Send") and message.type == "MsgApp"
+        else None,
     )
 
 
@@ -174,7 +210,9 @@ def _message(line: int, found: Mapping[str, Any], types: tuple[str, ...]) -> Wir
     )
 
 
-def _changes(line: int, name: str, prop: Mapping[str, Any]) -> tuple[tuple[tuple[str, int], ...], tuple[int, ...]]:
+def _changes(
+    line: int, name: str, prop: Mapping[str, Any]
+) -> tuple[tuple[tuple[str, int], ...], tuple[int, ...]]:
     if name not in ("ChangeConf", "ApplyConfChange"):
         return (), ()
     cc = field(line, prop, "cc", dict, "event.prop.")
@@ -182,15 +220,24 @@ def _changes(line: int, name: str, prop: Mapping[str, Any]) -> tuple[tuple[tuple
     if not isinstance(changes, list) or not all(isinstance(c, dict) for c in changes):
         raise BadLine(line, "event.prop.cc.changes", "must be a list of objects")
     where = "event.prop.cc.changes[]."
-    pairs = tuple((one_of(line, c, "action", ACTIONS, where), _node(line, c, "nid", where, nobody=True)) for c in changes)
+    pairs = tuple(
+        (one_of(line, c, "action", ACTIONS, where), _node(line, c, "nid", where, nobody=True))
+        for c in changes
+    )
     return pairs, _nodes(line, cc.get("newconf"), "event.prop.cc.newconf")
 
 
 def _own_progress(line: int, prop: Mapping[str, Any]) -> tuple[int, int] | None:
-    return (number(line, prop, "match", "event.prop."), number(line, prop, "next", "event.prop.")) if prop else None
+    return (
+        (number(line, prop, "match", "event.prop."), number(line, prop, "next", "event.prop."))
+        if prop
+        else None
+    )
 
 
-def _node(line: int, found: Mapping[str, Any], name: str, where: str, *, nobody: bool = False) -> int:
+def _node(
+    line: int, found: Mapping[str, Any], name: str, where: str, *, nobody: bool = False
+) -> int:
     value = found.get(name)
     if type(value) is str and value in _USUAL and (nobody or value != "0"):
         return _USUAL[value]
@@ -211,7 +258,9 @@ def _nodes(line: int, found: object, where: str) -> tuple[int, ...]:
 
 def _identity(line: int, found: object, where: str, *, nobody: bool = False) -> int:
     if not isinstance(found, str) or not found.isascii() or not found.isdigit() or len(found) > 20:
-        raise BadLine(line, where, f'must be a node\'s number in quotes, such as "1"; got {quoted(found)}')
+        raise BadLine(
+            line, where, f'must be a node\'s number in quotes, such as "1"; got {quoted(found)}'
+        )
     if int(found) == NOBODY and not nobody:
         raise BadLine(line, where, 'must name a node; "0" stands for none')
     return int(found)

@@ -13,7 +13,21 @@ from model_check.behaviour.inputs.spelling import as_flag, as_integer, as_word, 
 _PARTS = {
     "event": frozenset(("name", "nid", "state", "role", "log", "conf", "msg", "prop")),
     "state": frozenset(("term", "vote", "commit")),
-    "msg": frozenset(("type", "term", "from", "to", "entries", "logTerm", "index", "commit", "vote", "reject", "rejectHint")),
+    "msg": frozenset(
+        (
+            "type",
+            "term",
+            "from",
+            "to",
+            "entries",
+            "logTerm",
+            "index",
+            "commit",
+            "vote",
+            "reject",
+            "rejectHint",
+        )
+    ),
     "prop": frozenset(("cc", "match", "next")),
     "cc": frozenset(("changes", "newconf")),
     "changes": frozenset(("action", "nid")),
@@ -26,7 +40,9 @@ _NODES = frozenset(("nid", "vote", "from", "to", "conf", "newconf"))
 def _is_record(found: Fields) -> bool:
     if found.get("tag") == "trace":
         return True
-    inner = [{*map(str.lower, value)} for value in (found, *found.values()) if isinstance(value, dict)]
+    inner = [
+        {*map(str.lower, value)} for value in (found, *found.values()) if isinstance(value, dict)
+    ]
     return any({"nid", "state", "conf"} <= names for names in inner)
 
 
@@ -44,21 +60,33 @@ def outer_fields(line: int, found: Fields, skipped: dict[str, None]) -> Fields:
 
 def may_have_other_fields(event: Fields) -> bool:
     """Whether an event, or an object in it, may have a field that the library does not write."""
-    for name, part in (("event", event), *((name, event.get(name)) for name in ("state", "msg", "prop"))):
+    for name, part in (
+        ("event", event),
+        *((name, event.get(name)) for name in ("state", "msg", "prop")),
+    ):
         if type(part) is dict and (not _PARTS[name].issuperset(part) or "cc" in part):
             return True
     return False
 
 
-def plain(line: int, path: str, value: Any, words: tuple[str, ...], skipped: dict[str, None]) -> Any:
+def plain(
+    line: int, path: str, value: Any, words: tuple[str, ...], skipped: dict[str, None]
+) -> Any:
     """The value of a field, such as `event.state`. What is wrong with it stays, for the decoder."""
     name = path.rpartition(".")[2]
     if isinstance(value, dict) and name in _PARTS:
         kept = known_fields(line, value, _PARTS[name], skipped, where=f"{path}.")
-        return {key: plain(line, f"{path}.{key}", inner, words, skipped) for key, inner in kept.items()}
+        return {
+            key: plain(line, f"{path}.{key}", inner, words, skipped) for key, inner in kept.items()
+        }
     if isinstance(value, list) and name in ("conf", "newconf", "changes"):
         inner_path = {"conf": "newconf", "newconf": "nid"}.get(name, path)
-        return [v if name == "changes" and isinstance(v, list) else plain(line, inner_path, v, words, skipped) for v in value]
+        return [
+            v
+            if name == "changes" and isinstance(v, list)
+            else plain(line, inner_path, v, words, skipped)
+            for v in value
+        ]
     if name in _NODES:
         return str(as_integer(value)) if type(as_integer(value)) is int else value
     return as_word(as_flag(as_integer(value)), words)

@@ -19,7 +19,9 @@ def ways_to_apply(replay: Replay, event: Event, n: Node) -> list[Way]:
     if m is not None and m.kind == Kind.SNAPSHOT:
         return [partial(_restore, replay, event, n, m)]
     late = [partial(_apply_late, replay, event, n)] if replay.phases[n].late else []
-    ways = _ways_to_lead_there(replay, event, n, True) or _ways_to_lead_there(replay, event, n, False)
+    ways = _ways_to_lead_there(replay, event, n, True) or _ways_to_lead_there(
+        replay, event, n, False
+    )
     if _founding_left(replay, n) > replay.cluster.repeats_from(replay.position):
         # It is likelier that the node has skipped the founding entries.
         ways.sort(key=lambda way: -way[0])
@@ -35,14 +37,22 @@ def _apply_late(replay: Replay, event: Event, n: Node) -> None:
     change, *others = replay.phases[n].late
     config: Config = replay.run.peek("config", n)
     members = config.incoming | config.outgoing | config.learners | config.learners_next
-    if change.joint or change.leave or not change.voters <= config.incoming or not change.learners <= config.learners or change.removed & members:
+    if (
+        change.joint
+        or change.leave
+        or not change.voters <= config.incoming
+        or not change.learners <= config.learners
+        or change.removed & members
+    ):
         why = f"node {event.node} must not apply this change: the snapshot that it restored already includes it"
         raise TraceMismatch("apply_change", "i > self.applied[n]", why)
     _check_voters(replay, event, n)
     replay.now(n, late=tuple(others))
 
 
-def _ways_to_lead_there(replay: Replay, event: Event, n: Node, ahead: bool) -> list[tuple[int, str]]:
+def _ways_to_lead_there(
+    replay: Replay, event: Event, n: Node, ahead: bool
+) -> list[tuple[int, str]]:
     """The possible explanations of a line's configuration: how many changes were skipped, and which step followed.
 
     With `ahead`, the configuration must also fit the node's next line.
@@ -51,8 +61,15 @@ def _ways_to_lead_there(replay: Replay, event: Event, n: Node, ahead: bool) -> l
     with replay.trial():
         replay.settle(n)
         for passed in count():
-            found = {action: _leads_to(replay, event, n, action, ahead) for action in ("apply_change", "reject_change")}
-            ways += [(passed, a) for a, config in found.items() if config and (a == "apply_change" or config != found["apply_change"])]
+            found = {
+                action: _leads_to(replay, event, n, action, ahead)
+                for action in ("apply_change", "reject_change")
+            }
+            ways += [
+                (passed, a)
+                for a, config in found.items()
+                if config and (a == "apply_change" or config != found["apply_change"])
+            ]
             if not _passes_over(replay, n):
                 break
     return ways
@@ -85,7 +102,10 @@ def pass_over(replay: Replay, n: Node, action: str, *arguments: Any) -> int:
     mark = passed = replay.run.mark()
     while not replay.run.take(action, *arguments):
         left = _founding_left(replay, n)
-        applies = left > 0 and (left <= replay.cluster.repeats_from(replay.position) or replay.cluster.applies_founding(replay.position))
+        applies = left > 0 and (
+            left <= replay.cluster.repeats_from(replay.position)
+            or replay.cluster.applies_founding(replay.position)
+        )
         if applies or not _passes_over(replay, n):
             replay.run.back(mark)
             replay.take(action, *arguments)
@@ -103,7 +123,9 @@ def pass_over_up_to(replay: Replay, n: Node, last: int) -> None:
 def _next_change(replay: Replay, n: Node) -> int | None:
     applied = int(replay.run.peek("applied", n))
     log = replay.run.peek("log", n)
-    return next((i for i in range(applied + 1, len(log) + 1) if log[i - 1].change is not None), None)
+    return next(
+        (i for i in range(applied + 1, len(log) + 1) if log[i - 1].change is not None), None
+    )
 
 
 def _founding_left(replay: Replay, n: Node) -> int:
@@ -134,7 +156,9 @@ def _rejects(replay: Replay, n: Node) -> bool:
         return False
     change, before = replay.run.peek("log", n)[i - 1].change, replay.run.peek("config", n)
     with replay.trial():
-        if replay.run.take("apply_change", n) and replay.cluster.is_applied(change, before, replay.run.peek("config", n), replay.position):
+        if replay.run.take("apply_change", n) and replay.cluster.is_applied(
+            change, before, replay.run.peek("config", n), replay.position
+        ):
             return False
     return replay.run.take("ignore_change", n)
 
@@ -155,9 +179,13 @@ def _fits_ahead(replay: Replay, n: Node) -> bool:
 
 def _restore(replay: Replay, event: Event, n: Node, m: Message) -> None:
     """A follower restores the configuration of a snapshot."""
-    given = replay.run.peek("log", n)[replay.run.peek("applied", n) : replay.run.peek("handed_out", n)]
+    given = replay.run.peek("log", n)[
+        replay.run.peek("applied", n) : replay.run.peek("handed_out", n)
+    ]
     late = tuple(entry.change for entry in given if entry.change is not None)
-    found = sorted((c for c in replay.run.peek("configs") if c.index <= m.entries.last), key=lambda c: -c.index)
+    found = sorted(
+        (c for c in replay.run.peek("configs") if c.index <= m.entries.last), key=lambda c: -c.index
+    )
     fitting = [c for c in found if replay.cluster.shown(c.config.incoming) == event.new_conf]
     for ahead in (True, False):
         for c in fitting:
@@ -169,4 +197,8 @@ def _restore(replay: Replay, event: Event, n: Node, m: Message) -> None:
             replay.run.back(mark)
     replay.take("restore", n, (fitting or found)[0])
     _check_voters(replay, event, n)
-    raise TraceMismatch("restore", "c in self.configs", f"node {event.node} must take its configuration from the snapshot")
+    raise TraceMismatch(
+        "restore",
+        "c in self.configs",
+        f"node {event.node} must take its configuration from the snapshot",
+    )

@@ -8,13 +8,32 @@ from model_check.behaviour.run import Run
 from model_check.behaviour.wording import counted
 from model_check.traces.etcd.cluster import TracedCluster
 from model_check.traces.etcd.lines import Event, WireMessage
-from model_check.traces.raft_rules import ACKNOWLEDGES_ITS_LOG, BEGINS_AS_CANDIDATE, ENTRIES_FROM_LOG, NAMED, STATES_ITS_LOG, TERM_RISES
-from model_check.traces.reasons import Reason, refused_by_guard, rule_of, short, two_values, without_majority, wrong_fields
+from model_check.traces.raft_rules import (
+    ACKNOWLEDGES_ITS_LOG,
+    BEGINS_AS_CANDIDATE,
+    ENTRIES_FROM_LOG,
+    NAMED,
+    STATES_ITS_LOG,
+    TERM_RISES,
+)
+from model_check.traces.reasons import (
+    Reason,
+    refused_by_guard,
+    rule_of,
+    short,
+    two_values,
+    without_majority,
+    wrong_fields,
+)
 from model_check.traces.verdict import TraceMismatch
 from spec.etcd_raft.records import Config, Node
 
 _LABELS = {"source": "from", "target": "to", "log_term": "logTerm", "hint": "rejectHint"}
-_OF_MESSAGES = {"MsgVote": STATES_ITS_LOG, "MsgApp": ENTRIES_FROM_LOG, "MsgAppResp": ACKNOWLEDGES_ITS_LOG}
+_OF_MESSAGES = {
+    "MsgVote": STATES_ITS_LOG,
+    "MsgApp": ENTRIES_FROM_LOG,
+    "MsgAppResp": ACKNOWLEDGES_ITS_LOG,
+}
 _DEEDS = {
     "abdicate": "step down",
     "acknowledge": "acknowledge its own entries",
@@ -44,17 +63,27 @@ _DEEDS = {
 """What a node does in each step of the spec, for sentences with "must not"."""
 
 
-def step_mismatch(cluster: TracedCluster, run: Run, action: str, arguments: tuple[Any, ...]) -> TraceMismatch:
+def step_mismatch(
+    cluster: TracedCluster, run: Run, action: str, arguments: tuple[Any, ...]
+) -> TraceMismatch:
     """The reason why a node must not take a step of the spec now."""
     refusal = run.refusal(action, *arguments)
-    name, deed, rule = cluster.name(arguments[0]), _DEEDS.get(action, f"take the step `{action}`"), rule_of(refusal)
+    name, deed, rule = (
+        cluster.name(arguments[0]),
+        _DEEDS.get(action, f"take the step `{action}`"),
+        rule_of(refusal),
+    )
     because = _because(run, arguments[0], action, refusal.conjunct) if not rule else ""
     why, cited = _against_rule(cluster, run, action, arguments, rule)
     if because:
         why = f"{name} must not {deed} here: {because}"
     if action == "drop" and (m := run.peek("handling", arguments[0])) is not None:
         why = f"{name} must first handle the {cluster.wire(m).type} that it received from {cluster.name(m.source)}"
-    return TraceMismatch(action, refusal.conjunct, why, refusal.place, cited) if why else refused_by_guard(refusal, name, deed, cluster.words)
+    return (
+        TraceMismatch(action, refusal.conjunct, why, refusal.place, cited)
+        if why
+        else refused_by_guard(refusal, name, deed, cluster.words)
+    )
 
 
 def _because(run: Run, n: Node, action: str, guard: str) -> str:
@@ -65,7 +94,9 @@ def _because(run: Run, n: Node, action: str, guard: str) -> str:
     if guard == "self.role[n] == Role.LEADER":
         return f"it is a {role}, not the leader"
     if guard == "self.role[n] == Role.CANDIDATE":
-        return "it is the leader already" if role == "leader" else f"it is a {role}, not a candidate"
+        return (
+            "it is the leader already" if role == "leader" else f"it is a {role}, not a candidate"
+        )
     return {
         "i is not None": "its log has no change left to apply",
         "self.role[n] == Role.FOLLOWER": f"it is a {role}, not a follower",
@@ -79,18 +110,30 @@ def _because(run: Run, n: Node, action: str, guard: str) -> str:
     }.get(guard, "")
 
 
-def _against_rule(cluster: TracedCluster, run: Run, action: str, arguments: tuple[Any, ...], rule: str) -> Reason:
+def _against_rule(
+    cluster: TracedCluster, run: Run, action: str, arguments: tuple[Any, ...], rule: str
+) -> Reason:
     """The reason for a step that a named rule forbids; empty if there is no sentence for it."""
     n, name, why = arguments[0], cluster.name(arguments[0]), ""
     if action == "become_leader" and rule:
         deed = f"{name} must not become leader of term {run.peek('term', n)}"
-        return _no_majority(cluster, run, n, rule, deed, frozenset(run.peek("granted", n)), "has the votes of")
+        return _no_majority(
+            cluster, run, n, rule, deed, frozenset(run.peek("granted", n)), "has the votes of"
+        )
     if action == "advance_commit" and rule == "commit only entries of the current term":
         i, log, term = arguments[1], run.peek("log", n), run.peek("term", n)
         why = f"{name} must not commit entry {i} yet: the entry is of term {log[i - 1].term}, and {name} leads term {term}"
     elif action == "advance_commit" and rule:
         holders = frozenset(p for p in cluster.ids if run.peek("match_index", n, p) >= arguments[1])
-        return _no_majority(cluster, run, n, rule, f"{name} must not commit entry {arguments[1]}", holders, "is known to be on")
+        return _no_majority(
+            cluster,
+            run,
+            n,
+            rule,
+            f"{name} must not commit entry {arguments[1]}",
+            holders,
+            "is known to be on",
+        )
     elif rule == "apply committed changes before campaigning":
         why = f"{name} must not start an election yet: it has not applied a committed change of members"
     elif rule == "one change at a time":
@@ -98,10 +141,20 @@ def _against_rule(cluster: TracedCluster, run: Run, action: str, arguments: tupl
     return Reason(why, NAMED.get(rule, ""))
 
 
-def _no_majority(cluster: TracedCluster, run: Run, n: Node, rule: str, deed: str, members: frozenset[Node], has: str) -> Reason:
+def _no_majority(
+    cluster: TracedCluster,
+    run: Run,
+    n: Node,
+    rule: str,
+    deed: str,
+    members: frozenset[Node],
+    has: str,
+) -> Reason:
     """The sentence that `members` are not a majority of the new voters, or of the old voters in a joint configuration."""
     config: Config = run.peek("config", n)
-    supporters, voters, old_voters = ([*map(str, cluster.shown(group))] for group in (members, config.incoming, config.outgoing))
+    supporters, voters, old_voters = (
+        [*map(str, cluster.shown(group))] for group in (members, config.incoming, config.outgoing)
+    )
     return without_majority(rule, deed, has, supporters, voters, old_voters)
 
 
@@ -110,15 +163,36 @@ def field_mismatch(event: Event, action: str, field: str, wanted: Any, seen: Any
     name, conjunct = field.removeprefix("state."), f"{field} == {text(wanted)}"
     if action.startswith("restart"):
         why = f"node {event.node} comes up with {name} {text(seen)}, but its disk held {name} {text(wanted)}"
-        return TraceMismatch(action, conjunct, why, rule="" if name == "commit" else NAMED["promises survive a restart"])
-    must = f"log must have {counted(wanted, 'entry', 'entries')}" if name == "log" else f"{name} must be {text(wanted)}"
-    rules = {"term": BEGINS_AS_CANDIDATE if event.name == "BecomeCandidate" else TERM_RISES, "vote": NAMED["vote once per term"]}
+        return TraceMismatch(
+            action,
+            conjunct,
+            why,
+            rule="" if name == "commit" else NAMED["promises survive a restart"],
+        )
+    must = (
+        f"log must have {counted(wanted, 'entry', 'entries')}"
+        if name == "log"
+        else f"{name} must be {text(wanted)}"
+    )
+    rules = {
+        "term": BEGINS_AS_CANDIDATE if event.name == "BecomeCandidate" else TERM_RISES,
+        "vote": NAMED["vote once per term"],
+    }
     if action == "answer_append":
-        rules |= {"commit": NAMED["clamp the leader's commit index"]} | ({"log": NAMED["truncate on conflict"]} if name == "log" and seen > wanted else {})
-    return TraceMismatch(action, conjunct, f"node {event.node}'s {must} in this line, not {text(seen)}", rule=rules.get(name, ""))
+        rules |= {"commit": NAMED["clamp the leader's commit index"]} | (
+            {"log": NAMED["truncate on conflict"]} if name == "log" and seen > wanted else {}
+        )
+    return TraceMismatch(
+        action,
+        conjunct,
+        f"node {event.node}'s {must} in this line, not {text(seen)}",
+        rule=rules.get(name, ""),
+    )
 
 
-def message_mismatch(cluster: TracedCluster, run: Run, action: str, wanted: WireMessage, seen: WireMessage) -> TraceMismatch:
+def message_mismatch(
+    cluster: TracedCluster, run: Run, action: str, wanted: WireMessage, seen: WireMessage
+) -> TraceMismatch:
     """The reason why a node must not send a message with these values. `run` is in the state before the step that creates the message."""
     different = differences(wanted, seen)
     conjunct = f"msg.{different[0][0]} == {text(different[0][1])}"
@@ -128,11 +202,21 @@ def message_mismatch(cluster: TracedCluster, run: Run, action: str, wanted: Wire
     return TraceMismatch(action, conjunct, why, rule=_OF_MESSAGES.get(seen.type, ""))
 
 
-def _vote_mismatch(cluster: TracedCluster, run: Run, seen: WireMessage, conjunct: str) -> TraceMismatch:
+def _vote_mismatch(
+    cluster: TracedCluster, run: Run, seen: WireMessage, conjunct: str
+) -> TraceMismatch:
     """The reason why a node must not grant a vote."""
     n = cluster.nodes[seen.source]
-    vote, lead, m, log = run.peek("vote", n), run.peek("lead", n), run.peek("handling", n), run.peek("log", n)
-    why, rule = f"node {seen.source} must not vote for node {seen.target} in term {seen.term}", "vote once per term"
+    vote, lead, m, log = (
+        run.peek("vote", n),
+        run.peek("lead", n),
+        run.peek("handling", n),
+        run.peek("log", n),
+    )
+    why, rule = (
+        f"node {seen.source} must not vote for node {seen.target} in term {seen.term}",
+        "vote once per term",
+    )
     if vote is not None and vote != m.source:
         why += f": it already voted for {cluster.name(vote)} in this term"
     elif vote is None and lead is not None:
@@ -148,13 +232,26 @@ def never_sent(cluster: TracedCluster, position: int, message: WireMessage) -> s
     """The reason why a message cannot have been received, with the most similar message that was sent."""
     why = f"no matching send: node {message.source} never sent this {message.type} to node {message.target} before line {cluster.events[position].line}"
     ends = message.type, message.source, message.target
-    before = [event for event in cluster.events[:position] if event.message is not None and event.name.startswith("Send")]
-    alike = {event.message: event.line for event in before if event.message and (event.message.type, event.message.source, event.message.target) == ends}
+    before = [
+        event
+        for event in cluster.events[:position]
+        if event.message is not None and event.name.startswith("Send")
+    ]
+    alike = {
+        event.message: event.line
+        for event in before
+        if event.message
+        and (event.message.type, event.message.source, event.message.target) == ends
+    }
     if not alike:
         return why
     nearest = min(reversed(alike), key=lambda m: len(differences(m, message)))
     there, here = two_values(differences(nearest, message))
-    return f"{why}. The nearest send, line {alike[nearest]}, has {there}; this line has {here}" if there else why
+    return (
+        f"{why}. The nearest send, line {alike[nearest]}, has {there}; this line has {here}"
+        if there
+        else why
+    )
 
 
 def differences(left: WireMessage, right: WireMessage) -> list[tuple[str, Any, Any]]:

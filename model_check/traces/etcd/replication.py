@@ -44,7 +44,12 @@ def send_request(replay: Replay, event: Event, n: Node) -> None:
 
 
 def _names(config: Config, n: Node) -> bool:
-    return n in config.incoming or n in config.outgoing or n in config.learners or n in config.learners_next
+    return (
+        n in config.incoming
+        or n in config.outgoing
+        or n in config.learners
+        or n in config.learners_next
+    )
 
 
 def _reach_next(replay: Replay, n: Node, p: Node, wanted: int) -> None:
@@ -52,9 +57,15 @@ def _reach_next(replay: Replay, n: Node, p: Node, wanted: int) -> None:
     run = replay.run
     progress, following = run.peek("progress", n, p), run.peek("next_index", n, p)
     if progress == Progress.SNAPSHOT:
-        arrived = max(run.peek("pending_snapshot", n, p), run.peek("match_index", n, p)) + 1 == wanted
+        arrived = (
+            max(run.peek("pending_snapshot", n, p), run.peek("match_index", n, p)) + 1 == wanted
+        )
         replay.take("report_snapshot", n, p, arrived)
-    elif progress == Progress.REPLICATE and following != wanted and run.peek("match_index", n, p) + 1 == wanted:
+    elif (
+        progress == Progress.REPLICATE
+        and following != wanted
+        and run.peek("match_index", n, p) + 1 == wanted
+    ):
         replay.take("report_unreachable", n, p)
 
 
@@ -90,7 +101,10 @@ def send_response(replay: Replay, event: Event, n: Node) -> None:
 
 def ways_to_receive(replay: Replay, event: Event, n: Node) -> list[Way]:
     """A node receives a message. Before that, a leader may have learned that its MsgApp was lost, or may have compacted its log."""
-    return [partial(_receive, replay, event, n, before) for before in ((), *_untraced_before(replay, event, n))]
+    return [
+        partial(_receive, replay, event, n, before)
+        for before in ((), *_untraced_before(replay, event, n))
+    ]
 
 
 def _untraced_before(replay: Replay, event: Event, n: Node) -> list[Untraced]:
@@ -105,7 +119,9 @@ def _untraced_before(replay: Replay, event: Event, n: Node) -> list[Untraced]:
         if sent is not None and sent.index == m.index:
             # The leader sends again from the acknowledged entry on, though it had sent more: its application has reported a lost message.
             return [("report_unreachable", n, p)]
-    if progress == Progress.SNAPSHOT and run.peek("pending_snapshot", n, p) > m.index >= run.peek("compacted", n):
+    if progress == Progress.SNAPSHOT and run.peek("pending_snapshot", n, p) > m.index >= run.peek(
+        "compacted", n
+    ):
         sent = replay.cluster.next_append(replay.position, m.source)
         if sent is None or sent.index != m.index:
             # The leader does not continue from the acknowledged entry: it had already compacted the entries after it.
@@ -120,20 +136,33 @@ def _receive(replay: Replay, event: Event, n: Node, before: Untraced) -> None:
     replay.shows(event, n, "receive")
     message = event.wire
     if message.target != event.node:
-        raise TraceMismatch("receive", "m.target == n", f"node {event.node} must not receive a message to node {message.target}")
+        raise TraceMismatch(
+            "receive",
+            "m.target == n",
+            f"node {event.node} must not receive a message to node {message.target}",
+        )
     forget_before_vote(replay, event, n)
     _report_before_recount(replay, event, n)
     known = replay.sent.get(message, [])
     for m in known:
         if _arrives(replay, n, m):
             return
-        if m.source != n and m in replay.run.peek("queued") and replay.hands_out_before_its_line(m.source) and _arrives(replay, n, m):
+        if (
+            m.source != n
+            and m in replay.run.peek("queued")
+            and replay.hands_out_before_its_line(m.source)
+            and _arrives(replay, n, m)
+        ):
             return
     if known:
         replay.take("receive", n, known[0])
     later = _later_snapshot(replay, message)
     if later is None or not _arrives(replay, n, later):
-        raise TraceMismatch("receive", "m in self.network", "" if replay.quiet else never_sent(replay.cluster, replay.position, message))
+        raise TraceMismatch(
+            "receive",
+            "m in self.network",
+            "" if replay.quiet else never_sent(replay.cluster, replay.position, message),
+        )
 
 
 def _later_snapshot(replay: Replay, message: WireMessage) -> Message | None:
@@ -143,7 +172,12 @@ def _later_snapshot(replay: Replay, message: WireMessage) -> Message | None:
     run, p = replay.run, replay.cluster.nodes[message.source]
     pass_over_up_to(replay, p, message.entries)
     mark = run.mark()
-    replaced = [m for sent, known in replay.sent.items() if replace(message, entries=sent.entries) == sent for m in known]
+    replaced = [
+        m
+        for sent, known in replay.sent.items()
+        if replace(message, entries=sent.entries) == sent
+        for m in known
+    ]
     if not any(run.take("send_later_snapshot", p, m, Index(message.entries)) for m in replaced):
         return None
     later: Message = run.put(mark)[-1][2]
@@ -170,7 +204,12 @@ def _report_before_recount(replay: Replay, event: Event, n: Node) -> None:
     """Take an untraced report if a leader looks for committed entries after an acknowledgement with no news."""
     message = event.wire
     p = replay.cluster.nodes[message.source]
-    if message.type != "MsgAppResp" or message.reject or p == n or replay.run.peek("match_index", n, p) != message.index:
+    if (
+        message.type != "MsgAppResp"
+        or message.reject
+        or p == n
+        or replay.run.peek("match_index", n, p) != message.index
+    ):
         return
     following = replay.following()
     if following is None or following.name != "Commit":

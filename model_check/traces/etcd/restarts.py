@@ -44,16 +44,33 @@ def restarts(cluster: TracedCluster, run: Run, position: int, n: Node) -> list[R
             shown = _shown(cluster, life, disk, known.commit, c)
             later = _fits_later(cluster, life, disk, known.commit, c)
             for action, arguments in _steps(cluster, run, life[0], n, done, disk, known):
-                rank = (shown, later, action == "restart", done, int(known.commit), -abs(int(c.index) - life[0].commit))
+                rank = (
+                    shown,
+                    later,
+                    action == "restart",
+                    done,
+                    int(known.commit),
+                    -abs(int(c.index) - life[0].commit),
+                )
                 found.append((rank, Restart(done, vouched, action, (*arguments, c), shown)))
     if not found:
         any_config = next(iter(run.peek("configs")))
-        return [Restart(0, None, "restart", (KnownCommit(n, Slot(0), Index(0)), Index(life[0].commit), any_config), 0)]
+        return [
+            Restart(
+                0,
+                None,
+                "restart",
+                (KnownCommit(n, Slot(0), Index(0)), Index(life[0].commit), any_config),
+                0,
+            )
+        ]
     found.sort(key=lambda pair: pair[0], reverse=True)
     return [restart for _, restart in found]
 
 
-def _disks(cluster: TracedCluster, run: Run, life: list[Event], n: Node) -> Iterator[tuple[int, Index | None, KnownCommit, Disk]]:
+def _disks(
+    cluster: TracedCluster, run: Run, life: list[Event], n: Node
+) -> Iterator[tuple[int, Index | None, KnownCommit, Disk]]:
     """The possible contents of the disk: finished writes, the commit index that the application vouches for, the known commit index, and the rest."""
     disks = [run.peek("disk", n), *(w.disk for w in cluster.writes(run, n))]
     known = [k for k in run.peek("known_commits") if k.node == n]
@@ -79,13 +96,24 @@ def _configs(cluster: TracedCluster, run: Run, compacted: int) -> list[ConfigAt]
     return [c for c in found if c == first or c not in among]
 
 
-def _steps(cluster: TracedCluster, run: Run, start: Event, n: Node, done: int, disk: Disk, known: KnownCommit) -> Iterator[tuple[str, tuple[Any, ...]]]:
+def _steps(
+    cluster: TracedCluster,
+    run: Run,
+    start: Event,
+    n: Node,
+    done: int,
+    disk: Disk,
+    known: KnownCommit,
+) -> Iterator[tuple[str, tuple[Any, ...]]]:
     """The steps that lead from a disk to a log of the length in the line. The configuration argument is still missing."""
     if disk.log.last == start.log:
         yield "restart", (known, Index(start.commit))
     torn = next((w for w in cluster.writes(run, n) if w.slot == done + 1), None)
     if torn is not None and start.log <= torn.disk.log.last:
-        yield "restart_torn", (replace(torn, slot=Slot(1)), Index(start.log), known, Index(start.commit))
+        yield (
+            "restart_torn",
+            (replace(torn, slot=Slot(1)), Index(start.log), known, Index(start.commit)),
+        )
 
 
 def _life(cluster: TracedCluster, position: int) -> list[Event]:
@@ -98,7 +126,9 @@ def _life(cluster: TracedCluster, position: int) -> list[Event]:
     return life
 
 
-def _shown(cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index, c: ConfigAt) -> int:
+def _shown(
+    cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index, c: ConfigAt
+) -> int:
     """How many of a node's first lines fit a disk and a configuration that the application may have stored."""
     incoming, outgoing = cluster.shown(c.config.incoming), cluster.shown(c.config.outgoing)
     if len(life) < 2 or life[1].name != "ApplyConfChange" or life[1].new_conf != incoming:
@@ -110,11 +140,17 @@ def _shown(cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index,
     return 3 if seen == (int(disk.term), vote, int(commit), (incoming, outgoing)) else 2
 
 
-def _fits_later(cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index, c: ConfigAt) -> bool:
+def _fits_later(
+    cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index, c: ConfigAt
+) -> bool:
     """Whether the configuration fits the node's first applied change, or an election that it starts before."""
     if len(life) < 4 or life[-1].name not in ("ApplyConfChange", "BecomeCandidate"):
         return True
-    changes = ((i, e.change) for i, e in enumerate(disk.log.entries[int(c.index) :], int(c.index) + 1) if e.change is not None)
+    changes = (
+        (i, e.change)
+        for i, e in enumerate(disk.log.entries[int(c.index) :], int(c.index) + 1)
+        if e.change is not None
+    )
     first = next(changes, None)
     if life[-1].name == "BecomeCandidate":
         # A node that starts an election has applied all changes that it knows to be committed.

@@ -55,7 +55,18 @@ def _come_back(replay: Replay, event: Event, n: Node, restart: Restart) -> None:
 def _start_shows(replay: Replay, event: Event, n: Node, action: str) -> None:
     """Compare a start's line with the spec. The node shows its log and the end of its snapshot. It has not yet read anything else from its disk."""
     compacted = int(replay.run.peek("compacted", n))
-    replay.shows(event, n, action, **{"state.term": 0, "state.vote": 0, "state.commit": compacted, "role": "StateFollower", "conf": ((), ())})
+    replay.shows(
+        event,
+        n,
+        action,
+        **{
+            "state.term": 0,
+            "state.vote": 0,
+            "state.commit": compacted,
+            "role": "StateFollower",
+            "conf": ((), ()),
+        },
+    )
 
 
 def boot(replay: Replay, event: Event, n: Node) -> None:
@@ -70,16 +81,25 @@ def boot(replay: Replay, event: Event, n: Node) -> None:
         replay.phases[n] = Phase(boot="begin")
     elif stands_at == "begin" and event.name == "BecomeFollower":
         replay.shows(event, n, "restart")
-        replay.phases[n] = Phase(boot="found" if _can_found(replay, n) else "", began=int(replay.run.peek("applied", n)))
+        replay.phases[n] = Phase(
+            boot="found" if _can_found(replay, n) else "", began=int(replay.run.peek("applied", n))
+        )
     else:
-        wanted = {"off": "InitState", "restore": "ApplyConfChange", "begin": "BecomeFollower"}[stands_at]
+        wanted = {"off": "InitState", "restore": "ApplyConfChange", "begin": "BecomeFollower"}[
+            stands_at
+        ]
         why = f"node {event.node} is {'not running' if stands_at == 'off' else 'starting'}: {wanted} must come before {event.name}"
         raise TraceMismatch("restart", f"name == {wanted}", why)
 
 
 def _can_found(replay: Replay, n: Node) -> bool:
     run = replay.run
-    return run.peek("term", n) == 0 and len(run.peek("founding")) > 0 and not run.peek("log", n) and run.peek("handling", n) is None
+    return (
+        run.peek("term", n) == 0
+        and len(run.peek("founding")) > 0
+        and not run.peek("log", n)
+        and run.peek("handling", n) is None
+    )
 
 
 def founds(replay: Replay, event: Event, n: Node) -> bool:
@@ -87,7 +107,12 @@ def founds(replay: Replay, event: Event, n: Node) -> bool:
     stands_at = replay.phases[n].boot
     if stands_at == "founded":
         return event.name in ("BecomeFollower", "ApplyConfChange")
-    return stands_at == "found" and event.name == "BecomeFollower" and event.term == 1 and _can_found(replay, n)
+    return (
+        stands_at == "found"
+        and event.name == "BecomeFollower"
+        and event.term == 1
+        and _can_found(replay, n)
+    )
 
 
 def found(replay: Replay, event: Event, n: Node) -> None:

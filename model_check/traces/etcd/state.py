@@ -17,7 +17,12 @@ from model_check.traces.verdict import TraceMismatch
 from spec.etcd_raft.records import Change, Message, Node, Role, Slot
 from spec.language import SpecError
 
-ROLES = {Role.FOLLOWER: "StateFollower", Role.PRE_CANDIDATE: "StatePreCandidate", Role.CANDIDATE: "StateCandidate", Role.LEADER: "StateLeader"}
+ROLES = {
+    Role.FOLLOWER: "StateFollower",
+    Role.PRE_CANDIDATE: "StatePreCandidate",
+    Role.CANDIDATE: "StateCandidate",
+    Role.LEADER: "StateLeader",
+}
 
 Way = partial[None]
 """A possible explanation of a line. It takes the spec's steps, and raises TraceMismatch if they do not fit the line. Its arguments identify it."""
@@ -117,7 +122,11 @@ class Replay:
         """Drop the changes in a batch. The leader refuses them because they would make the uncommitted part of its log too large."""
         batch = self.phases[n].batch
         if any(item is None for item in batch):
-            raise TraceMismatch("acknowledge", "queued", f"{self.cluster.name(n)} must first append and acknowledge the proposals that it accepted")
+            raise TraceMismatch(
+                "acknowledge",
+                "queued",
+                f"{self.cluster.name(n)} must first append and acknowledge the proposals that it accepted",
+            )
         for _ in batch:
             self.take("refuse_change", n)
         self.now(n, batch=())
@@ -132,7 +141,12 @@ class Replay:
         The library's `Node` hands a Ready to the application first, then logs it.
         """
         following = next(self.cluster.lines_of(self.cluster.ids[p], self.position), None)
-        if following is None or following.name != "Ready" or self.phases[p].handed_out or not self.runs(p):
+        if (
+            following is None
+            or following.name != "Ready"
+            or self.phases[p].handed_out
+            or not self.runs(p)
+        ):
             return False
         mark, phase = self.run.mark(), self.phases[p]
         try:
@@ -150,13 +164,31 @@ class Replay:
     def shows(self, event: Event, n: Node, action: str, **instead: Any) -> None:
         """Compare a line with the present state. `instead` replaces expected values."""
         run, ids = self.run, self.cluster.ids
-        term, vote, commit, role, log, config = run.peek_each(("term", "vote", "commit", "role", "log", "config"), n)
+        term, vote, commit, role, log, config = run.peek_each(
+            ("term", "vote", "commit", "role", "log", "config"), n
+        )
         conf = self.cluster.shown(config.incoming), self.cluster.shown(config.outgoing)
-        by_spec = (int(term), 0 if vote is None else ids[vote], int(commit), ROLES[role], len(log.entries), conf)
+        by_spec = (
+            int(term),
+            0 if vote is None else ids[vote],
+            int(commit),
+            ROLES[role],
+            len(log.entries),
+            conf,
+        )
         found = (event.term, event.vote, event.commit, event.role, event.log, event.conf)
         if by_spec == found and not instead:
             return
-        expected = dict(zip(("state.term", "state.vote", "state.commit", "role", "log", "conf"), by_spec, strict=True)) | instead
+        expected = (
+            dict(
+                zip(
+                    ("state.term", "state.vote", "state.commit", "role", "log", "conf"),
+                    by_spec,
+                    strict=True,
+                )
+            )
+            | instead
+        )
         for (name, wanted), seen in zip(expected.items(), found, strict=True):
             if wanted != seen:
                 raise field_mismatch(event, action, name, wanted, seen)
@@ -164,7 +196,10 @@ class Replay:
     def made(self, event: Event, mark: int, action: str) -> None:
         """Compare the line's message with the one that the steps since `mark` have created. Keep it for its receiver."""
         # An equal message may already be waiting in the queue.
-        message, seen = [member for name, _, member in self.run.put(mark) if name == "queued"][-1], event.wire
+        message, seen = (
+            [member for name, _, member in self.run.put(mark) if name == "queued"][-1],
+            event.wire,
+        )
         expected = self.cluster.wire(message)
         if expected == seen:
             known = self.sent.setdefault(seen, [])

@@ -55,7 +55,9 @@ class _Messages(dict[str, WireMessage]):
         kind, *numbers, reject, hint = found.groups()
         term, source, target, entries, log_term, index, commit, vote = map(int, numbers)
         of_log = entries, log_term, index, commit
-        message = WireMessage(kind, term, source, target, *of_log, vote, reject == "true", int(hint))
+        message = WireMessage(
+            kind, term, source, target, *of_log, vote, reject == "true", int(hint)
+        )
         return self.setdefault(text, message)
 
 
@@ -83,7 +85,9 @@ class UsualLines:
             return None
 
     def _event(self, line: int, name: str, *fields: str) -> Event | None:
-        node, term, vote, commit, role, log, incoming, outgoing, said, match, following, new = fields
+        node, term, vote, commit, role, log, incoming, outgoing, said, match, following, new = (
+            fields
+        )
         message, own, voters = None, None, self._voters
         if said:
             message = self._messages[said]

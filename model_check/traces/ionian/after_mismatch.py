@@ -28,7 +28,11 @@ def take_as_given(steps: Steps, line: Line) -> None:
     led = (run.peek("role", n), term) == (Role.LEADER, shown.term)
     steps.assign(n, shown, log)
     if shown.role != "candidate" or shown.term != term:
-        run.assign("votes_granted", n, Set({n} if (shown.role, shown.voted_for) == ("candidate", line.node) else ()))
+        run.assign(
+            "votes_granted",
+            n,
+            Set({n} if (shown.role, shown.voted_for) == ("candidate", line.node) else ()),
+        )
     if shown.role == "leader" and not led:
         for p in steps.nodes:
             run.assign("match_index", (n, p), Index(0))
@@ -42,12 +46,23 @@ def deliver(steps: Steps, m: Message) -> None:
     said = steps.spoken(m)
     if m.kind == "install_snapshot":
         last, term = m.said
-        log = next((log[:last] for log in _logs(steps) if _ends_with(log, last, term)), None) or _made_up(steps, [], last, term)
-        said = AppendEntries(Term(m.term), steps.nodes[m.source], Index(0), Term(0), Window(Index, 0, tuple(log)), Index(len(log)))
+        log = next(
+            (log[:last] for log in _logs(steps) if _ends_with(log, last, term)), None
+        ) or _made_up(steps, [], last, term)
+        said = AppendEntries(
+            Term(m.term),
+            steps.nodes[m.source],
+            Index(0),
+            Term(0),
+            Window(Index, 0, tuple(log)),
+            Index(len(log)),
+        )
     elif isinstance(said, AppendEntries):
         steps.members.note(said.prev_log_index, m.said[2])
     if isinstance(said, AppendEntries):
-        steps.members.take_as_given(steps.run, said.entries, said.prev_log_term, int(said.prev_log_index))
+        steps.members.take_as_given(
+            steps.run, said.entries, said.prev_log_term, int(said.prev_log_index)
+        )
     steps.sent[m] = said
     if said is not None:
         steps.run.add(MAKERS[m.kind][1], said)
@@ -61,7 +76,9 @@ def _add_messages(steps: Steps, line: Line, shown: Shown, log: Sequence[Entry]) 
     elif m is not None and m.kind == "request_vote" and shown.voted_for == m.source:
         run.add("vote_replies", VoteReply(term, n, steps.nodes[m.source], True))
     elif m is not None and isinstance(said := steps.sent[m], AppendEntries):
-        run.add("append_replies", AppendReply(term, n, True, min(said.entries.last, Index(len(log)))))
+        run.add(
+            "append_replies", AppendReply(term, n, True, min(said.entries.last, Index(len(log))))
+        )
 
 
 def _log_with(steps: Steps, line: Line, shown: Shown) -> Sequence[Entry]:
@@ -71,7 +88,9 @@ def _log_with(steps: Steps, line: Line, shown: Shown) -> Sequence[Entry]:
     said = steps.sent.get(line.message) if line.message is not None else None
     candidates = [[*own, *map(steps.entry, line.entries)], own]
     if isinstance(said, AppendEntries):
-        candidates.insert(0, [*own[: said.prev_log_index], *said.entries.entries, *own[said.entries.last :]])
+        candidates.insert(
+            0, [*own[: said.prev_log_index], *said.entries.entries, *own[said.entries.last :]]
+        )
     for log in (*candidates, *_logs(steps)):
         if _ends_with(log, last, term):
             return log[:last]
@@ -80,7 +99,11 @@ def _log_with(steps: Steps, line: Line, shown: Shown) -> Sequence[Entry]:
 
 def _made_up(steps: Steps, log: Sequence[Entry], last: int, term: int) -> Sequence[Entry]:
     """A log made longer with entries that nobody knows. It stays as it is if the line shows an absurd index."""
-    return log if last > len(log) + MOST_ENTRIES else [*log, *[steps.entry((term, ""))] * (last - len(log))]
+    return (
+        log
+        if last > len(log) + MOST_ENTRIES
+        else [*log, *[steps.entry((term, ""))] * (last - len(log))]
+    )
 
 
 def _ends_with(log: Sequence[Entry], last: int, term: int) -> bool:

@@ -90,7 +90,9 @@ class Past:
                 return self._leaders.setdefault(m.term, m.source) == m.source
             case "vote_reply", (True,) if m.term < disk.state.term:
                 was_asked = m.term <= receiver.term
-                return was_asked and self._votes.setdefault((m.source, m.term), m.target) == m.target
+                return (
+                    was_asked and self._votes.setdefault((m.source, m.term), m.target) == m.target
+                )
             case "append_reply", (True, index) if index > 0:
                 return self._has_held(disk, m, index, receiver)
         return True
@@ -98,7 +100,11 @@ class Past:
     def _is_outdated(self, disk: GivenDisk, m: Message) -> bool:
         """Whether the sender's log may have changed since, and the receiver must ignore the message."""
         own = disk.state
-        has_moved_on = m.term < own.term or (m.term, m.source, "follower") == (own.term, own.voted_for, own.role)
+        has_moved_on = m.term < own.term or (m.term, m.source, "follower") == (
+            own.term,
+            own.voted_for,
+            own.role,
+        )
         return has_moved_on and m.term < self.steps.state_of(self.steps.nodes[m.target]).term
 
     def _has_held(self, disk: GivenDisk, m: Message, index: int, leader_then: Shown) -> bool:

@@ -18,7 +18,15 @@ from model_check.traces.ionian.commit_news import VOTE_KINDS
 from model_check.traces.ionian.given_disks import GivenDisk, impossible
 from model_check.traces.ionian.late_messages import Leadership
 from model_check.traces.ionian.lines import Header, Line, Message
-from model_check.traces.ionian.messages import MAKERS, beyond_commit_index, never_in_log, never_led, never_made, never_sent, wrong_values
+from model_check.traces.ionian.messages import (
+    MAKERS,
+    beyond_commit_index,
+    never_in_log,
+    never_led,
+    never_made,
+    never_sent,
+    wrong_values,
+)
 from model_check.traces.ionian.pending_lines import PendingLines
 from model_check.traces.ionian.reasons import APPENDS
 from model_check.traces.ionian.restarts import LimitReached, Restart
@@ -42,7 +50,12 @@ class TraceChecker:
         goes_on: Whether the check goes on after an invalid line, and takes that line as given.
     """
 
-    def __init__(self, header: Header, given: Mapping[int, GivenDisk] = MappingProxyType({}), goes_on: bool = False) -> None:
+    def __init__(
+        self,
+        header: Header,
+        given: Mapping[int, GivenDisk] = MappingProxyType({}),
+        goes_on: bool = False,
+    ) -> None:
         self.header = header
         self.given = given
         self.steps = Steps(header, given)
@@ -95,7 +108,11 @@ class TraceChecker:
         """Add an invalid line to the list."""
         line = self.steps.line
         self.steps.run.back(self.steps.before)
-        self.invalid_lines.append(InvalidLine(line.number, self.steps.name(line.node), mismatch, self.steps.describe(line.node)))
+        self.invalid_lines.append(
+            InvalidLine(
+                line.number, self.steps.name(line.node), mismatch, self.steps.describe(line.node)
+            )
+        )
         self._valid = line.position - 1 if self._valid is None else self._valid
 
     def _fails(self, line: Line, mismatch: TraceMismatch, message_only: bool = False) -> None:
@@ -122,7 +139,11 @@ class TraceChecker:
             self._start(line, pending)
         elif not pending.started:
             pending.started = True
-            raise TraceMismatch("init", "event == start", f"{self.steps.name(line.node)} has not started: its first line must be a `start`")
+            raise TraceMismatch(
+                "init",
+                "event == start",
+                f"{self.steps.name(line.node)} has not started: its first line must be a `start`",
+            )
         elif line.event == "write":
             self._explain_leader(pending)
             pending.begin_write()
@@ -140,7 +161,9 @@ class TraceChecker:
                     self._arrives(line.message)
                 except TraceMismatch as mismatch:
                     self._fails(line, mismatch, message_only=True)
-            if self.header.writes_logged and (pending or _on_disk(line.shown) != _on_disk(self.steps.last_shown[line.node])):
+            if self.header.writes_logged and (
+                pending or _on_disk(line.shown) != _on_disk(self.steps.last_shown[line.node])
+            ):
                 pending.waiting.append(line)
             else:
                 self.steps.explain(line)
@@ -172,10 +195,18 @@ class TraceChecker:
             pending.started = True
             if (fault := impossible(shown)) is not None:
                 conjunct, why = fault
-                raise TraceMismatch("init", conjunct, f"{self.steps.name(line.node)} starts for the first time with {why}")
+                raise TraceMismatch(
+                    "init",
+                    conjunct,
+                    f"{self.steps.name(line.node)} starts for the first time with {why}",
+                )
             if (field := self.steps.wrong_field(n, shown)) is not None:
                 wanted = short(getattr(self.steps.state_of(n), field))
-                raise TraceMismatch("init", f"{field} == {wanted}", f"{self.steps.name(line.node)} must start with {field} {wanted}")
+                raise TraceMismatch(
+                    "init",
+                    f"{field} == {wanted}",
+                    f"{self.steps.name(line.node)} must start with {field} {wanted}",
+                )
             self.steps.remember(line.node, shown)
             self.past.check_start(line)
             return
@@ -210,14 +241,32 @@ class TraceChecker:
         index, term = counted
         if index and (shown.last_log_term, shown.last_log_index) < (term, index):
             why = f"{name} comes up without entry {index} of term {term}, but it counted itself when it committed that entry"
-            raise TraceMismatch("lose_unwritten", "self.counted[n] <= last", why, rule=NAMED["leader counts what it has written"])
+            raise TraceMismatch(
+                "lose_unwritten",
+                "self.counted[n] <= last",
+                why,
+                rule=NAMED["leader counts what it has written"],
+            )
         won = ("leader", shown.term, line.node)
-        if shown.voted_for is not None or all((w.shown.role, w.shown.term, w.shown.voted_for) != won for w in lost):
+        if shown.voted_for is not None or all(
+            (w.shown.role, w.shown.term, w.shown.voted_for) != won for w in lost
+        ):
             return
-        voters = {p for p in range(len(self.pending)) if Message("vote_reply", p, line.node, shown.term, (True,)) in self.steps.sent}
-        if voters and not any(quorum <= voters for quorum in self.steps.quorums(self.steps.nodes[line.node])):
+        voters = {
+            p
+            for p in range(len(self.pending))
+            if Message("vote_reply", p, line.node, shown.term, (True,)) in self.steps.sent
+        }
+        if voters and not any(
+            quorum <= voters for quorum in self.steps.quorums(self.steps.nodes[line.node])
+        ):
             why = f"{name} comes up without its vote of term {shown.term}, but it counted that vote when it became leader"
-            raise TraceMismatch("restart", f"voted_for == {name}", why, rule=NAMED["votes and terms survive a restart"])
+            raise TraceMismatch(
+                "restart",
+                f"voted_for == {name}",
+                why,
+                rule=NAMED["votes and terms survive a restart"],
+            )
 
     # --- Messages
 
@@ -238,7 +287,9 @@ class TraceChecker:
         if m.kind in APPENDS and self.pending[line.node]:
             self._explain_leader(self.pending[line.node])
             self._begin(line)
-        is_repeated = m in self._sent_at and m.kind != "install_snapshot" and self.steps.sent[m] is not None
+        is_repeated = (
+            m in self._sent_at and m.kind != "install_snapshot" and self.steps.sent[m] is not None
+        )
         if not is_repeated:
             self._check_new(line, m)
         if m.kind in VOTE_KINDS:
@@ -273,7 +324,9 @@ class TraceChecker:
         """Check an AppendEntries: the leader can create it now, or could do so earlier in its term."""
         n, run = self.steps.nodes[m.source], self.steps.run
         mark = run.mark()
-        if run.take("send_any_entries", n, said.prev_log_index, said.entries.last, said.leader_commit) and said in run.peek("append_requests"):
+        if run.take(
+            "send_any_entries", n, said.prev_log_index, said.entries.last, said.leader_commit
+        ) and said in run.peek("append_requests"):
             return
         run.back(mark)
         leadership = self._leadership(m)
@@ -299,9 +352,19 @@ class TraceChecker:
         if last_index > leadership.commit_index:
             raise beyond_commit_index(self.steps, m, leadership.commit_index)
         if not log or log[-1].term != last_term:
-            raise wrong_values(self.steps, m, "send_snapshot", {"last_included_term": log[-1].term if log else 0}, {"last_included_term": last_term})
-        said = AppendEntries(Term(m.term), n, Index(0), Term(0), Window(Index, 0, tuple(log)), Index(last_index))
-        if not run.take("share_snapshot" if shared else "send_snapshot", n, Index(last_index)) or said not in run.peek("append_requests"):
+            raise wrong_values(
+                self.steps,
+                m,
+                "send_snapshot",
+                {"last_included_term": log[-1].term if log else 0},
+                {"last_included_term": last_term},
+            )
+        said = AppendEntries(
+            Term(m.term), n, Index(0), Term(0), Window(Index, 0, tuple(log)), Index(last_index)
+        )
+        if not run.take(
+            "share_snapshot" if shared else "send_snapshot", n, Index(last_index)
+        ) or said not in run.peek("append_requests"):
             run.add("append_requests", said)
         return said
 
@@ -309,13 +372,19 @@ class TraceChecker:
         """Check a refusal. It promises nothing, so it may leave before the write. But some node must have written the term that it names."""
         steps, name = self.steps, self.steps.name(m.source)
         pending = self.pending[line.node].lines
-        own = pending[-1].shown.term if pending else steps.run.peek("current_term", steps.nodes[m.source])
+        own = (
+            pending[-1].shown.term
+            if pending
+            else steps.run.peek("current_term", steps.nodes[m.source])
+        )
         if m.term > own:
             why = f"{name} must not send this {m.kind} of term {m.term}: it has reached only term {own}"
             raise TraceMismatch(MAKERS[m.kind][0], f"message.term <= {own}", why, rule=TERM_RISES)
         if all(m.term > steps.run.peek("current_term", n) for n in steps.nodes):
             early = self._too_early(line, m, MAKERS[m.kind][0], f"message.term <= {own}")
-            assert early is not None, "without waiting lines, the sender itself has written the term"
+            assert early is not None, (
+                "without waiting lines, the sender itself has written the term"
+            )
             raise early
 
     def _check_reply(self, m: Message) -> None:
@@ -344,14 +413,20 @@ class TraceChecker:
             if self._changed_nothing(line, m, said):
                 run.add(variable, said)
                 return
-        raise self._too_early(line, m, action, f"message in self.{variable}") or never_made(self.steps, m, said)
+        raise self._too_early(line, m, action, f"message in self.{variable}") or never_made(
+            self.steps, m, said
+        )
 
     def _changed_nothing(self, line: Line, m: Message, said: AppendReply) -> bool:
         """Whether a reply acknowledges only what was on the disk before the lines that wait for a write."""
         n, run = self.steps.nodes[m.source], self.steps.run
         before = self.steps.state_of(n)
         for asked in (w.message for w in reversed(self.pending[line.node].lines)):
-            if asked is not None and asked.kind == "append_entries" and (asked.source, asked.term) == (m.target, m.term):
+            if (
+                asked is not None
+                and asked.kind == "append_entries"
+                and (asked.source, asked.term) == (m.target, m.term)
+            ):
                 with self.steps.undone():
                     run.take("handle_append_entries", n, self.steps.sent[asked])
                     after = self.steps.state_of(n)._replace(commit_index=before.commit_index)
@@ -359,7 +434,9 @@ class TraceChecker:
                         return True
         return False
 
-    def _too_early(self, line: Line, m: Message, action: str, conjunct: str) -> TraceMismatch | None:
+    def _too_early(
+        self, line: Line, m: Message, action: str, conjunct: str
+    ) -> TraceMismatch | None:
         """The mismatch for a message that leaves before its contents are on the sender's disk; None if the sender has no pending lines."""
         pending, name = self.pending[line.node], self.steps.name(line.node)
         waiting = pending.lines

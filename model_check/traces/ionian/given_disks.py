@@ -66,7 +66,10 @@ class GivenDisk(NamedTuple):
 
 def common_length(log: Sequence[object], other: Sequence[object]) -> int:
     """The number of entries with which both logs begin."""
-    return next((i for i, (a, b) in enumerate(zip(log, other, strict=False)) if a != b), min(len(log), len(other)))
+    return next(
+        (i for i, (a, b) in enumerate(zip(log, other, strict=False)) if a != b),
+        min(len(log), len(other)),
+    )
 
 
 def given_disks(header: Header, lines: Iterable[Line]) -> dict[int, GivenDisk]:
@@ -79,7 +82,11 @@ def given_disks(header: Header, lines: Iterable[Line]) -> dict[int, GivenDisk]:
         if len(first) == len(header.nodes) and not any(map(_holds_something, first.values())):
             return {}
         claims.read(line)
-    return {node: GivenDisk(shown, claims.log(shown)) for node, shown in first.items() if _holds_something(shown)}
+    return {
+        node: GivenDisk(shown, claims.log(shown))
+        for node, shown in first.items()
+        if _holds_something(shown)
+    }
 
 
 def begins_empty(header: Header, lines: Iterable[Line]) -> bool:
@@ -96,7 +103,9 @@ def begins_empty(header: Header, lines: Iterable[Line]) -> bool:
 
 
 def _holds_something(shown: Shown) -> bool:
-    return (shown.term, shown.voted_for, shown.last_log_index) != (0, None, 0) and not impossible(shown)
+    return (shown.term, shown.voted_for, shown.last_log_index) != (0, None, 0) and not impossible(
+        shown
+    )
 
 
 def impossible(shown: Shown) -> tuple[str, str] | None:
@@ -105,12 +114,21 @@ def impossible(shown: Shown) -> tuple[str, str] | None:
     if shown.role != "follower" and shown.voted_for is None:
         return "role == follower", f"role {shown.role}; it must start as follower"
     if last_term > shown.term:
-        return "last_log_term <= term", f"term {shown.term}, but its last entry is of term {last_term}"
+        return (
+            "last_log_term <= term",
+            f"term {shown.term}, but its last entry is of term {last_term}",
+        )
     if (last == 0) != (last_term == 0):
-        return "last_log_term > 0", f"last_log_index {last} and last_log_term {last_term}; both or none must be 0"
+        return (
+            "last_log_term > 0",
+            f"last_log_index {last} and last_log_term {last_term}; both or none must be 0",
+        )
     if max(shown.commit_index, shown.snapshot_index or 0) > last:
         name = "commit_index" if shown.commit_index > last else "snapshot_index"
-        return f"{name} <= last_log_index", f"{name} {getattr(shown, name)}, but its log ends at entry {last}"
+        return (
+            f"{name} <= last_log_index",
+            f"{name} {getattr(shown, name)}, but its log ends at entry {last}",
+        )
     return None
 
 

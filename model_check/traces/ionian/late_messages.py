@@ -34,10 +34,18 @@ class Leadership(NamedTuple):
 
     def may_send(self, m: AppendEntries) -> bool:
         """Whether the leader could send this message at some moment of its term."""
-        return m.entries.last <= self.last and m.leader_commit <= self.commit_index and is_part_of(self.held, m)
+        return (
+            m.entries.last <= self.last
+            and m.leader_commit <= self.commit_index
+            and is_part_of(self.held, m)
+        )
 
 
 def is_part_of(log: Sequence[Entry], m: AppendEntries) -> bool:
     """Whether a log has the entries of an AppendEntries, and the entry before them."""
     prev, last = int(m.prev_log_index), int(m.entries.last)
-    return last <= len(log) and m.prev_log_term == (log[prev - 1].term if prev else 0) and list(m.entries.entries) == log[prev:last]
+    return (
+        last <= len(log)
+        and m.prev_log_term == (log[prev - 1].term if prev else 0)
+        and list(m.entries.entries) == log[prev:last]
+    )

@@ -27,12 +27,22 @@ WITH_STATE = ("start", "receive", "step")
 WITH_MESSAGE = ("receive", "send")
 OF_WRITES = ("write", "written")
 EVENTS = (*WITH_STATE, "send", *OF_WRITES)
-STATE_FIELDS = ("term", "voted_for", "role", "last_log_index", "last_log_term", "commit_index", "snapshot_index")
+STATE_FIELDS = (
+    "term",
+    "voted_for",
+    "role",
+    "last_log_index",
+    "last_log_term",
+    "commit_index",
+    "snapshot_index",
+)
 NO_HEADER = f"""the first line must be a header. Copy this one, and put in the names of your nodes:
   {{"format": "{NAME}", "version": {VERSION}, "nodes": ["a", "b", "c"]}}"""
 NOTE = "note"
 """A field for the user's own data."""
-HEADER_FIELDS = frozenset(("format", "version", "nodes", "voters", "commit_quorum", "own_vote", "appends", "writes", NOTE))
+HEADER_FIELDS = frozenset(
+    ("format", "version", "nodes", "voters", "commit_quorum", "own_vote", "appends", "writes", NOTE)
+)
 
 NodeName: TypeAlias = str | int
 
@@ -132,16 +142,28 @@ def decode_header(line: int, found: Mapping[str, Any]) -> Header:
     if (version := number(line, found, "version")) != VERSION:
         raise BadLine(line, "version", f"must be {VERSION}; got {version}")
     nodes = field(line, found, "nodes", list)
-    if not all(map(_is_name, nodes)) or len(set(nodes)) != len(nodes) or not 1 <= len(nodes) <= MOST_NODES:
-        what = f"A name is a number below 2⁶⁴, or a text of 1 to {LONGEST_NAME} printable characters"
+    if (
+        not all(map(_is_name, nodes))
+        or len(set(nodes)) != len(nodes)
+        or not 1 <= len(nodes) <= MOST_NODES
+    ):
+        what = (
+            f"A name is a number below 2⁶⁴, or a text of 1 to {LONGEST_NAME} printable characters"
+        )
         raise BadLine(line, "nodes", f"must be a list of 1 to {MOST_NODES} different names. {what}")
     writes = "writes" in found and one_of(line, found, "writes", ("logged", "at once")) == "logged"
     voters = _voters(line, found, "voters", "", nodes) if "voters" in found else ()
     quorum = number(line, found, "commit_quorum") if "commit_quorum" in found else None
     if quorum is not None and not 1 <= quorum <= len(voters or nodes):
-        raise BadLine(line, "commit_quorum", f"must be between 1 and the number of voters, {len(voters or nodes)}; got {quorum}")
+        raise BadLine(
+            line,
+            "commit_quorum",
+            f"must be between 1 and the number of voters, {len(voters or nodes)}; got {quorum}",
+        )
     later = "own_vote" in found and one_of(line, found, "own_vote", ("later", "at once")) == "later"
-    partial = "appends" in found and one_of(line, found, "appends", ("partial", "whole")) == "partial"
+    partial = (
+        "appends" in found and one_of(line, found, "appends", ("partial", "whole")) == "partial"
+    )
     return Header(tuple(nodes), writes, voters, quorum, later, partial)
 
 
@@ -176,7 +198,11 @@ class Decoder:
             message = self.message(line, field(line, found, "message", dict))
             end, which = (message.target, "to") if event == "receive" else (message.source, "from")
             if end != node:
-                raise BadLine(line, f"message.{which}", f"must be the node of this line, {quoted(self.header.nodes[node])}")
+                raise BadLine(
+                    line,
+                    f"message.{which}",
+                    f"must be the node of this line, {quoted(self.header.nodes[node])}",
+                )
         entries = _entries(line, found, "entries", "") if "entries" in found else ()
         if entries:
             self._check_voters(line, entries, "")
@@ -188,17 +214,36 @@ class Decoder:
     def node(self, line: int, found: Mapping[str, Any], name: str, where: str = "") -> int:
         """Decode the name of a node. Raises BadLine, as all methods do."""
         value = found.get(name)
-        place = self.place.get(value) if isinstance(value, (str, int)) and type(value) is not bool else None
+        place = (
+            self.place.get(value)
+            if isinstance(value, (str, int)) and type(value) is not bool
+            else None
+        )
         if place is None:
             must = "must be a node from the header" + (", or null" if name == "voted_for" else "")
-            alike = next((f"; did you mean {quoted(known)}?" for known in self.place if str(known) == str(value)), "")
-            raise BadLine(line, where + name, f"{must}; got {quoted(value)}{alike}" if name in found else f"is missing; it {must}")
+            alike = next(
+                (
+                    f"; did you mean {quoted(known)}?"
+                    for known in self.place
+                    if str(known) == str(value)
+                ),
+                "",
+            )
+            raise BadLine(
+                line,
+                where + name,
+                f"{must}; got {quoted(value)}{alike}"
+                if name in found
+                else f"is missing; it {must}",
+            )
         return place
 
     def state(self, line: int, found: Mapping[str, Any]) -> Shown:
         """Decode the state of a node."""
         if "voted_for" not in found:
-            raise BadLine(line, "voted_for", "is missing; it must be a node from the header, or null")
+            raise BadLine(
+                line, "voted_for", "is missing; it must be a node from the header, or null"
+            )
         return Shown(
             _count(line, found, "term"),
             None if found["voted_for"] is None else self.node(line, found, "voted_for"),
@@ -216,7 +261,11 @@ class Decoder:
         _known(line, found, MESSAGE_FIELDS[kind], where)
         source, target = self.node(line, found, "from", where), self.node(line, found, "to", where)
         if source == target:
-            raise BadLine(line, "message.to", f"must be another node than the sender; got {quoted(found['to'])}")
+            raise BadLine(
+                line,
+                "message.to",
+                f"must be another node than the sender; got {quoted(found['to'])}",
+            )
         said = tuple([read(line, found, name, where) for name, read in MESSAGES[kind].items()])
         if kind == "append_entries":
             self._check_voters(line, said[2], where)
@@ -227,19 +276,39 @@ class Decoder:
         for _, command in entries:
             if isinstance(command, Configuration):
                 if self.header.commit_quorum is not None:
-                    raise BadLine(line, f"{where}entries", 'changes the members, which needs majorities; remove "commit_quorum" from the header')
+                    raise BadLine(
+                        line,
+                        f"{where}entries",
+                        'changes the members, which needs majorities; remove "commit_quorum" from the header',
+                    )
                 if command.old_voters and len(max(command, key=len)) > MOST_JOINT_VOTERS:
-                    raise BadLine(line, f"{where}entries", f"has a joint configuration with more than {MOST_JOINT_VOTERS} voters on a side")
+                    raise BadLine(
+                        line,
+                        f"{where}entries",
+                        f"has a joint configuration with more than {MOST_JOINT_VOTERS} voters on a side",
+                    )
                 for name, group in command._asdict().items():
                     if group or name == "voters":
-                        _voters(line, {name: list(group)}, name, f"{where}entries[].", self.header.nodes)
+                        _voters(
+                            line, {name: list(group)}, name, f"{where}entries[].", self.header.nodes
+                        )
 
 
-def _voters(line: int, found: Mapping[str, Any], name: str, where: str, nodes: Collection[NodeName]) -> tuple[NodeName, ...]:
+def _voters(
+    line: int, found: Mapping[str, Any], name: str, where: str, nodes: Collection[NodeName]
+) -> tuple[NodeName, ...]:
     """A group of voters: one or more nodes from the header."""
     voters = field(line, found, name, list, where)
-    if not voters or not all(type(voter) in (str, int) and voter in nodes for voter in voters) or len(set(voters)) != len(voters):
-        raise BadLine(line, where + name, f"must be a list of one or more different nodes from the header; got {quoted(voters)}")
+    if (
+        not voters
+        or not all(type(voter) in (str, int) and voter in nodes for voter in voters)
+        or len(set(voters)) != len(voters)
+    ):
+        raise BadLine(
+            line,
+            where + name,
+            f"must be a list of one or more different nodes from the header; got {quoted(voters)}",
+        )
     return tuple(voters)
 
 
@@ -253,7 +322,10 @@ def _known(line: int, found: Mapping[str, Any], fields: frozenset[str], where: s
     if not fields.issuperset(found):
         name = next(name for name in found if name not in fields)
         nearest = did_you_mean(name, fields)
-        raise BadLine(line, f"unknown field {quoted(where + name)}{nearest or f'; put your own data into `{NOTE}`'}")
+        raise BadLine(
+            line,
+            f"unknown field {quoted(where + name)}{nearest or f'; put your own data into `{NOTE}`'}",
+        )
 
 
 def _count(line: int, found: Mapping[str, Any], name: str, where: str = "") -> int:
@@ -262,7 +334,11 @@ def _count(line: int, found: Mapping[str, Any], name: str, where: str = "") -> i
     if type(value) is int and 0 <= value < LIMIT:
         return value
     if value == -1 and name.endswith("index"):
-        raise BadLine(line, where + name, "must be 0 or more; got -1. The first entry has index 1, and an empty log has last_log_index 0")
+        raise BadLine(
+            line,
+            where + name,
+            "must be 0 or more; got -1. The first entry has index 1, and an empty log has last_log_index 0",
+        )
     value = number(line, found, name, where)
     if value >= LIMIT:
         raise BadLine(line, where + name, f"must be below 2⁴⁰; got {value}")
@@ -279,9 +355,22 @@ def _entries(line: int, found: Mapping[str, Any], name: str, where: str) -> tupl
     for shown in field(line, found, name, list, where):
         term, command = shown if type(shown) in (list, tuple) and len(shown) == 2 else (shown, "")
         if type(command) is dict and command.keys() <= {*Configuration._fields}:
-            command = Configuration(**{group: tuple(field(line, command, group, list, f"{where}{name}[].")) for group in ("voters", *command)})
-        if type(term) is not int or not 0 < term < LIMIT or type(command) not in (str, Configuration):
-            raise BadLine(line, where + name, f'must be a list of terms or of [term, "command"] pairs; got {quoted(shown)} in it')
+            command = Configuration(
+                **{
+                    group: tuple(field(line, command, group, list, f"{where}{name}[]."))
+                    for group in ("voters", *command)
+                }
+            )
+        if (
+            type(term) is not int
+            or not 0 < term < LIMIT
+            or type(command) not in (str, Configuration)
+        ):
+            raise BadLine(
+                line,
+                where + name,
+                f'must be a list of terms or of [term, "command"] pairs; got {quoted(shown)} in it',
+            )
         entries.append((term, command))
     return tuple(entries)
 
@@ -290,14 +379,21 @@ _Read: TypeAlias = Callable[[int, Mapping[str, Any], str, str], Any]
 MESSAGES: Final[dict[str, dict[str, _Read]]] = {
     "request_vote": {"last_log_index": _count, "last_log_term": _count},
     "vote_reply": {"vote_granted": _flag},
-    "append_entries": {"prev_log_index": _count, "prev_log_term": _count, "entries": _entries, "leader_commit": _count},
+    "append_entries": {
+        "prev_log_index": _count,
+        "prev_log_term": _count,
+        "entries": _entries,
+        "leader_commit": _count,
+    },
     "append_reply": {"success": _flag, "match_index": _count},
     "install_snapshot": {"last_included_index": _count, "last_included_term": _count},
 }
 """The kinds of messages. For each kind: its fields besides `from`, `to` and `term`, with their decoders."""
 
 _KINDS: Final = tuple(MESSAGES)
-MESSAGE_FIELDS: Final = {kind: frozenset(("kind", "from", "to", "term", *fields)) for kind, fields in MESSAGES.items()}
+MESSAGE_FIELDS: Final = {
+    kind: frozenset(("kind", "from", "to", "term", *fields)) for kind, fields in MESSAGES.items()
+}
 FIELDS: Final = {
     event: frozenset(("event", "node", NOTE))
     | ({*STATE_FIELDS, "entries"} if event in WITH_STATE else set())

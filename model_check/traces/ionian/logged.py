@@ -12,9 +12,23 @@ from model_check.behaviour.input_lines import BadLine
 from model_check.behaviour.inputs.detection import field_pattern, names_pattern
 from model_check.behaviour.inputs.file import InputFile
 from model_check.behaviour.inputs.log_lines import Fields, Records
-from model_check.behaviour.inputs.spelling import as_flag, as_integer, as_word, known_fields, near_miss
+from model_check.behaviour.inputs.spelling import (
+    as_flag,
+    as_integer,
+    as_word,
+    known_fields,
+    near_miss,
+)
 from model_check.traces.ionian import lines
-from model_check.traces.ionian.lines import EVENTS, MESSAGES, ROLES, STATE_FIELDS, Decoder, Header, Line
+from model_check.traces.ionian.lines import (
+    EVENTS,
+    MESSAGES,
+    ROLES,
+    STATE_FIELDS,
+    Decoder,
+    Header,
+    Line,
+)
 
 _OF_EVENTS = frozenset[str]().union(*lines.FIELDS.values())
 _OF_MESSAGES = frozenset[str]().union(*lines.MESSAGE_FIELDS.values())
@@ -34,7 +48,10 @@ def _is_record(found: Fields) -> bool:
         return True
     lower = {name.lower(): value for name, value in found.items()}
     message = lower.get("message")
-    if isinstance(message, dict) and len(_OF_MESSAGES.intersection(map(str.lower, message))) > _MOST_CONTEXT:
+    if (
+        isinstance(message, dict)
+        and len(_OF_MESSAGES.intersection(map(str.lower, message))) > _MOST_CONTEXT
+    ):
         return True
     if len(lower.keys() & STATE_FIELDS) > _MOST_CONTEXT or _is_header(found):
         return True
@@ -43,13 +60,17 @@ def _is_record(found: Fields) -> bool:
 
 
 _PIECES = (
-    field_pattern("event|node|voted_for|vote_granted|leader_commit|(last|prev|commit|match|snapshot)_\\w{0,9}(index|term)"),
+    field_pattern(
+        "event|node|voted_for|vote_granted|leader_commit|(last|prev|commit|match|snapshot)_\\w{0,9}(index|term)"
+    ),
     field_pattern("format", lines.NAME),
     names_pattern("event", "node", "voted_for"),
     names_pattern("event", "node", "kind", "from", "term"),
     r'^\{$|\{"\w*"?$|\bevent=(start|receive|step|send)\b.*\b(voted_for|kind)\b',
 )
-RECORDS = Records(_is_record, re.compile("|".join(_PIECES), re.IGNORECASE), _OF_EVENTS - {"message", lines.NOTE})
+RECORDS = Records(
+    _is_record, re.compile("|".join(_PIECES), re.IGNORECASE), _OF_EVENTS - {"message", lines.NOTE}
+)
 
 
 class LoggedTrace:
@@ -115,7 +136,9 @@ class LoggedTrace:
         return self._decoder.event(number, 0, plain), plain
 
     def _plain_header(self, number: int, found: Fields) -> Fields:
-        known = known_fields(number, found, lines.HEADER_FIELDS, self.file.skipped_fields, harmless=_OF_EVENTS)
+        known = known_fields(
+            number, found, lines.HEADER_FIELDS, self.file.skipped_fields, harmless=_OF_EVENTS
+        )
         return {name: as_integer(as_word(value, _OPTIONS)) for name, value in known.items()}
 
     def plain_event(self, number: int, found: Fields) -> Fields:
@@ -139,19 +162,31 @@ class LoggedTrace:
                 return as_word(value, (*EVENTS, *ROLES, *MESSAGES))
             case "node" | "voted_for" | "from" | "to", str() | int() | float():
                 is_plain = value in self._decoder.place and not isinstance(value, float)
-                return value if is_plain or isinstance(value, bool) else self._names.get(as_integer(value), value)
+                return (
+                    value
+                    if is_plain or isinstance(value, bool)
+                    else self._names.get(as_integer(value), value)
+                )
             case "vote_granted" | "success", _:
                 return as_flag(value)
             case "entries", list():
                 return [_plain_entry(entry) for entry in value]
             case "message", dict():
                 own = frozenset(key for key in map(str.lower, value) if key in _OF_MESSAGES)
-                kind = as_word(next((v for k, v in value.items() if k.lower() == "kind"), None), MESSAGES)
+                kind = as_word(
+                    next((v for k, v in value.items() if k.lower() == "kind"), None), MESSAGES
+                )
                 known = lines.MESSAGE_FIELDS.get(str(kind), _OF_MESSAGES) | own
-                kept = known_fields(number, value, known, self.file.skipped_fields, where="message.")
+                kept = known_fields(
+                    number, value, known, self.file.skipped_fields, where="message."
+                )
                 return {key: self._plain(number, key, inner) for key, inner in kept.items()}
         return value if name == lines.NOTE else as_integer(value)
 
 
 def _plain_entry(entry: Any) -> Any:
-    return [as_integer(entry[0]), *entry[1:]] if isinstance(entry, list) and entry else as_integer(entry)
+    return (
+        [as_integer(entry[0]), *entry[1:]]
+        if isinstance(entry, list) and entry
+        else as_integer(entry)
+    )

@@ -41,10 +41,14 @@ class Members:
 
     def spoken(self, configuration: Configuration) -> spec.Configuration:
         """The spec's configuration."""
-        voters, old_voters = (frozenset(Node(self.place[name]) for name in group) for group in configuration)
+        voters, old_voters = (
+            frozenset(Node(self.place[name]) for name in group) for group in configuration
+        )
         return spec.Configuration(voters, old_voters)
 
-    def take_as_given(self, run: Run, entries: Iterable[Entry], term: int = 0, before: int = 0) -> None:
+    def take_as_given(
+        self, run: Run, entries: Iterable[Entry], term: int = 0, before: int = 0
+    ) -> None:
         """Give the spec the configurations of entries that no step has appended. They follow entry `before`, of `term`."""
         if not self._found:
             return
@@ -56,7 +60,10 @@ class Members:
 
     def latest(self, log: Sequence[Entry], last: int) -> tuple[int, Configuration]:
         """The latest configuration in a log up to an index, and where it stands. Index 0 is the beginning."""
-        index = max((index for index, term in self._found if index <= last and log[index - 1].term == term), default=0)
+        index = max(
+            (index for index, term in self._found if index <= last and log[index - 1].term == term),
+            default=0,
+        )
         return index, self._found[index, log[index - 1].term] if index else self.first
 
     def quorums(self, configuration: Configuration, commits: bool) -> tuple[frozenset[int], ...]:
@@ -64,7 +71,12 @@ class Members:
         voters, old_voters = (tuple(self.place[name] for name in group) for group in configuration)
         if self.commit_quorum is None:
             return _quorums(voters, old_voters)
-        return _of_size(voters, self.commit_quorum if commits else max(len(voters) - self.commit_quorum, len(voters) // 2) + 1)
+        return _of_size(
+            voters,
+            self.commit_quorum
+            if commits
+            else max(len(voters) - self.commit_quorum, len(voters) // 2) + 1,
+        )
 
 
 @functools.lru_cache(maxsize=64)
@@ -79,16 +91,32 @@ def _quorums(voters: tuple[int, ...], old_voters: tuple[int, ...]) -> tuple[froz
     return tuple(a | b for a, b in product(new, old)) if old_voters else new
 
 
-def forbidden_change(rule: str, name: str, index: int, old: Configuration, new: Configuration) -> Reason:
+def forbidden_change(
+    rule: str, name: str, index: int, old: Configuration, new: Configuration
+) -> Reason:
     """The sentence for a rule of the spec that forbids leader `name` to go from `old`, at `index`, to `new`."""
     voters = listed(map(str, old.voters))
     if rule == "one change at a time":
-        return Reason(f"{name} must not append another change of members yet: the one at entry {index} is not committed", CHANGE_AFTER_COMMIT)
+        return Reason(
+            f"{name} must not append another change of members yet: the one at entry {index} is not committed",
+            CHANGE_AFTER_COMMIT,
+        )
     if rule == "commit before a change":
-        return Reason(f"{name} must not change the members yet: it has not committed an entry of its term", NAMED[rule])
+        return Reason(
+            f"{name} must not change the members yet: it has not committed an entry of its term",
+            NAMED[rule],
+        )
     if rule == "a simple change concerns one voter":
         changed = sorted(map(str, {*old.voters} ^ {*new.voters}))
-        return Reason(f"{name} must not change {listed(changed)} at once: this needs a joint configuration", NAMED[rule])
+        return Reason(
+            f"{name} must not change {listed(changed)} at once: this needs a joint configuration",
+            NAMED[rule],
+        )
     if old.old_voters:
-        return Reason(f"{name} must first end the joint configuration: the next one must have the voters {voters}", JOINT_CHANGE)
-    return Reason(f"{name} must begin the joint configuration with the old_voters {voters}", JOINT_CHANGE)
+        return Reason(
+            f"{name} must first end the joint configuration: the next one must have the voters {voters}",
+            JOINT_CHANGE,
+        )
+    return Reason(
+        f"{name} must begin the joint configuration with the old_voters {voters}", JOINT_CHANGE
+    )

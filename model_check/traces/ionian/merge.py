@@ -59,10 +59,16 @@ class _Log:
             return True
         if line.event == "step":
             return shown.term == before.term or shown.role != "follower"
-        return (shown.term, shown.voted_for, shown.last_log_index) == (before.term, before.voted_for, before.last_log_index)
+        return (shown.term, shown.voted_for, shown.last_log_index) == (
+            before.term,
+            before.voted_for,
+            before.last_log_index,
+        )
 
 
-def merge(paths: Sequence[Path], was_read: Callable[[InputFile], object] = lambda _: None) -> Iterator[str]:
+def merge(
+    paths: Sequence[Path], was_read: Callable[[InputFile], object] = lambda _: None
+) -> Iterator[str]:
     """The lines of one trace. Files with the same node are read one after the other, in the order given.
 
     `was_read` gets each file, which then knows what was left out of it.
@@ -90,7 +96,9 @@ def _in_order(logs: list[_Log], sent_later: set[Message]) -> Iterator[Fields]:
 
     def waits(line: Line, log: _Log) -> tuple[int, float]:
         """How strong the reason is to take other lines first, and then the share of the log that was taken."""
-        is_early = line.event == "receive" and line.message in sent_later and line.message not in sent
+        is_early = (
+            line.event == "receive" and line.message in sent_later and line.message not in sent
+        )
         return 2 if is_early else int(not log.explains(line)), log.taken / log.length
 
     while heads := [(*log.next, log) for log in logs if log.next is not None]:

@@ -52,12 +52,18 @@ def never_sent(steps: Steps, m: Message, sent_at: Mapping[Message, int]) -> Trac
         m: The message.
         sent_at: The messages sent so far, each with the number of the line that first sent it.
     """
-    alike = {(other.term, *other.said): other for other in sent_at if (other.kind, other.source, other.target) == (m.kind, m.source, m.target)}
+    alike = {
+        (other.term, *other.said): other
+        for other in sent_at
+        if (other.kind, other.source, other.target) == (m.kind, m.source, m.target)
+    }
     why = f"no matching send: {steps.name(m.source)} never sent this {m.kind} to {steps.name(m.target)} before line {steps.line.number}"
     if not alike:
         return TraceMismatch(HANDLERS[m.kind], "message in sent", why)
     nearest = alike[_nearest((m.term, *m.said), alike)]
-    different = _different(("term", *MESSAGES[m.kind]), (nearest.term, *nearest.said), (m.term, *m.said))
+    different = _different(
+        ("term", *MESSAGES[m.kind]), (nearest.term, *nearest.said), (m.term, *m.said)
+    )
     (name, wanted, _), (there, here) = different[0], two_values(different)
     why += f". The nearest send, line {sent_at[nearest]}, has {there}; this line has {here}"
     return TraceMismatch(HANDLERS[m.kind], f"message.{name} == {short(wanted)}", why)
@@ -67,16 +73,34 @@ def never_made(steps: Steps, m: Message, said: Any) -> TraceMismatch:
     """The mismatch for a message that its sender has no reason to send, or has a reason to send with other values."""
     action, variable, sender = MAKERS[m.kind]
     conjunct, seen = f"message in self.{variable}", fields_of(steps, said)
-    own = [tuple(fields_of(steps, made).values()) for made in steps.run.peek(variable) if getattr(made, sender) == steps.nodes[m.source]]
-    stood = m.kind != "request_vote" or m.term <= steps.run.peek("current_term", steps.nodes[m.source])
+    own = [
+        tuple(fields_of(steps, made).values())
+        for made in steps.run.peek(variable)
+        if getattr(made, sender) == steps.nodes[m.source]
+    ]
+    stood = m.kind != "request_vote" or m.term <= steps.run.peek(
+        "current_term", steps.nodes[m.source]
+    )
     if own and stood and m.kind != "vote_reply":
-        return wrong_values(steps, m, action, dict(zip(seen, _nearest(tuple(seen.values()), own), strict=True)), seen, conjunct)
+        return wrong_values(
+            steps,
+            m,
+            action,
+            dict(zip(seen, _nearest(tuple(seen.values()), own), strict=True)),
+            seen,
+            conjunct,
+        )
     source, target = steps.name(m.source), steps.name(m.target)
     why = {
         "request_vote": f"{source} must not send request_vote to {target}: it has not been a candidate in term {m.term}",
         "vote_reply": f"{source} must not grant its vote to {target}: it has not voted for {target} in term {m.term}",
-    }.get(m.kind, f"{source} must not send this {m.kind} to {target}: it has handled no append_entries that leads to this reply")
-    return TraceMismatch(action, conjunct, why, rule=CANDIDATE_ASKS if m.kind == "request_vote" else _RULES[m.kind])
+    }.get(
+        m.kind,
+        f"{source} must not send this {m.kind} to {target}: it has handled no append_entries that leads to this reply",
+    )
+    return TraceMismatch(
+        action, conjunct, why, rule=CANDIDATE_ASKS if m.kind == "request_vote" else _RULES[m.kind]
+    )
 
 
 def never_led(steps: Steps, m: Message) -> TraceMismatch:
@@ -94,10 +118,14 @@ def beyond_commit_index(steps: Steps, m: Message, commit_index: int) -> TraceMis
     why = f"{steps.name(m.source)} must not send a snapshot up to entry {m.said[0]}: its commit_index is {commit_index}"
     if steps.last_shown[m.source].snapshot_index is None:
         why += ", and its lines show no snapshot_index"
-    return TraceMismatch("send_snapshot", "last <= self.commit_index[n]", why, rule=SNAPSHOT_IS_COMMITTED)
+    return TraceMismatch(
+        "send_snapshot", "last <= self.commit_index[n]", why, rule=SNAPSHOT_IS_COMMITTED
+    )
 
 
-def never_in_log(steps: Steps, m: Message, said: AppendEntries, leadership: Leadership) -> TraceMismatch:
+def never_in_log(
+    steps: Steps, m: Message, said: AppendEntries, leadership: Leadership
+) -> TraceMismatch:
     """The mismatch for an AppendEntries that its sender could not create at any moment of its term."""
     name, prev, last = steps.name(m.source), int(said.prev_log_index), int(said.entries.last)
     led, now = leadership.log, steps.run.peek("log", steps.nodes[m.source])
@@ -106,77 +134,147 @@ def never_in_log(steps: Steps, m: Message, said: AppendEntries, leadership: Lead
     if max(prev, last) > len(led):
         deed = f"send prev_log_index {prev}" if prev > len(led) else f"send entry {last}"
         why = f"{name} must not {deed}: its log ends at entry {len(led)}"
-        return TraceMismatch("append_entries", "last <= self.log[n].last", why, rule=ENTRIES_FROM_LOG)
+        return TraceMismatch(
+            "append_entries", "last <= self.log[n].last", why, rule=ENTRIES_FROM_LOG
+        )
     if (replaced := _replaced(steps, m, said, led)) is not None:
         return replaced
-    if leadership.commit_index < said.leader_commit <= steps.last_shown[m.source].commit_index and steps.last_shown[m.source].term > m.term:
+    if (
+        leadership.commit_index < said.leader_commit <= steps.last_shown[m.source].commit_index
+        and steps.last_shown[m.source].term > m.term
+    ):
         why = f"{name} must not send leader_commit {said.leader_commit} in term {m.term}: its commit_index was {leadership.commit_index} when it stepped down"
-        return TraceMismatch("append_entries", f"message.leader_commit <= {leadership.commit_index}", why, rule=ENTRIES_FROM_LOG)
+        return TraceMismatch(
+            "append_entries",
+            f"message.leader_commit <= {leadership.commit_index}",
+            why,
+            rule=ENTRIES_FROM_LOG,
+        )
     wanted = {
         "prev_log_term": led[prev - 1].term if prev else 0,
         "entries": tuple(map(steps.shown_entry, led[prev:last])),
         "leader_commit": min(said.leader_commit, leadership.commit_index),
     }
-    return wrong_values(steps, m, "append_entries", wanted, {name: value for name, value in fields_of(steps, said).items() if name in wanted})
+    return wrong_values(
+        steps,
+        m,
+        "append_entries",
+        wanted,
+        {name: value for name, value in fields_of(steps, said).items() if name in wanted},
+    )
 
 
-def _torn(steps: Steps, m: Message, said: AppendEntries, led: Sequence[Entry], now: Sequence[Entry]) -> TraceMismatch | None:
+def _torn(
+    steps: Steps, m: Message, said: AppendEntries, led: Sequence[Entry], now: Sequence[Entry]
+) -> TraceMismatch | None:
     """The mismatch if the sender's log changed while a thread read the entries: the last ones are of another term's log."""
     prev, carried = int(said.prev_log_index), said.entries.entries
-    good = next((i for i, entry in enumerate(carried) if led[prev + i : prev + i + 1] != [entry]), len(carried))
-    first, last, name, term = prev + good + 1, prev + len(carried), steps.name(m.source), steps.run.peek("current_term", steps.nodes[m.source])
+    good = next(
+        (i for i, entry in enumerate(carried) if led[prev + i : prev + i + 1] != [entry]),
+        len(carried),
+    )
+    first, last, name, term = (
+        prev + good + 1,
+        prev + len(carried),
+        steps.name(m.source),
+        steps.run.peek("current_term", steps.nodes[m.source]),
+    )
     if term == m.term or first > last or list(carried[good:]) != now[first - 1 : last]:
         return None
     whole = f"has {entries(first, last)} from {name}'s log of term {term}"
     if good:
         whole = f"has {entries(prev + 1, first - 1)} from {name}'s log of term {m.term}, and {entries(first, last)} from its log of term {term}"
     why = f"{name}'s append_entries of term {m.term} to {steps.name(m.target)} {whole}. Its log never had them together"
-    return TraceMismatch("append_entries", f"entries[{good}] in self.log[n]", why, rule=ENTRIES_FROM_LOG)
+    return TraceMismatch(
+        "append_entries", f"entries[{good}] in self.log[n]", why, rule=ENTRIES_FROM_LOG
+    )
 
 
-def _replaced(steps: Steps, m: Message, said: AppendEntries, log: Sequence[Entry]) -> TraceMismatch | None:
+def _replaced(
+    steps: Steps, m: Message, said: AppendEntries, log: Sequence[Entry]
+) -> TraceMismatch | None:
     """The mismatch if another leader's message has replaced an entry that the sender still sends."""
     different = next((i for i in said.entries.indices() if said.entries[i] != log[i - 1]), None)
     if different is None:
         return None
     n, right = steps.nodes[m.source], log[different - 1]
-    handled = (step.arguments[1][1] for step in steps.run.steps if step.action == "handle_append_entries" and step.arguments[0][1] == n)
-    request = next((r for r in handled if r.prev_log_index < different <= r.entries.last and r.entries[different] == right), None)
+    handled = (
+        step.arguments[1][1]
+        for step in steps.run.steps
+        if step.action == "handle_append_entries" and step.arguments[0][1] == n
+    )
+    request = next(
+        (
+            r
+            for r in handled
+            if r.prev_log_index < different <= r.entries.last and r.entries[different] == right
+        ),
+        None,
+    )
     if request is None:
         return None
     sent = next(other for other, known in steps.sent.items() if known == request)
     old, new = (_entry_text(steps.shown_entry(entry)) for entry in (said.entries[different], right))
     why = f"{steps.name(m.source)} must not send {old} as entry {different}: {steps.name(sent.source)}'s {sent.kind} has replaced it with {new}"
     rule = SNAPSHOT_REPLACES if sent.kind == "install_snapshot" else NAMED["truncate on conflict"]
-    return TraceMismatch("append_entries", f"entries[{int(different) - int(said.prev_log_index) - 1}] in self.log[n]", why, rule=rule)
+    return TraceMismatch(
+        "append_entries",
+        f"entries[{int(different) - int(said.prev_log_index) - 1}] in self.log[n]",
+        why,
+        rule=rule,
+    )
 
 
-def wrong_values(steps: Steps, m: Message, action: str, wanted: Mapping[str, Any], seen: Mapping[str, Any], conjunct: str = "") -> TraceMismatch:
+def wrong_values(
+    steps: Steps,
+    m: Message,
+    action: str,
+    wanted: Mapping[str, Any],
+    seen: Mapping[str, Any],
+    conjunct: str = "",
+) -> TraceMismatch:
     """The mismatch for a message whose values do not fit its sender's state."""
     different = _different(wanted, wanted.values(), seen.values())
     why = wrong_fields(f"{steps.name(m.source)}'s {m.kind} to {steps.name(m.target)}", different)
     if all(name.startswith("last_log") for name, _, _ in different):
         log = steps.run.peek("log", steps.nodes[m.source])
-        why += f", because its log ends with entry {len(log)} of term {log[-1].term}" if log else ", because its log is empty"
-    return TraceMismatch(action, conjunct or f"message.{different[0][0]} == {short(different[0][1])}", why, rule=_RULES[m.kind])
+        why += (
+            f", because its log ends with entry {len(log)} of term {log[-1].term}"
+            if log
+            else ", because its log is empty"
+        )
+    return TraceMismatch(
+        action,
+        conjunct or f"message.{different[0][0]} == {short(different[0][1])}",
+        why,
+        rule=_RULES[m.kind],
+    )
 
 
 def fields_of(steps: Steps, said: Any) -> dict[str, Any]:
     """The fields of a spec's message as a line shows them, without the sender."""
     senders = {sender for _, _, sender in MAKERS.values()}
-    fields = {f.name: getattr(said, f.name) for f in dataclasses.fields(said) if f.name not in senders}
+    fields = {
+        f.name: getattr(said, f.name) for f in dataclasses.fields(said) if f.name not in senders
+    }
     if "entries" in fields:
         fields["entries"] = tuple(map(steps.shown_entry, said.entries.entries))
     return fields
 
 
-def _different(names: Iterable[str], left: Iterable[Any], right: Iterable[Any]) -> list[tuple[str, Any, Any]]:
+def _different(
+    names: Iterable[str], left: Iterable[Any], right: Iterable[Any]
+) -> list[tuple[str, Any, Any]]:
     """The fields that differ between two messages. For entries, only the first different one."""
     found = []
     for name, a, b in zip(names, left, right, strict=True):
         if name == "entries" and a != b:
             place = next((i for i, (x, y) in enumerate(zip(a, b, strict=False)) if x != y), None)
-            found.append(("number of entries", len(a), len(b)) if place is None else (f"entries[{place}]", _entry_text(a[place]), _entry_text(b[place])))
+            found.append(
+                ("number of entries", len(a), len(b))
+                if place is None
+                else (f"entries[{place}]", _entry_text(a[place]), _entry_text(b[place]))
+            )
         elif a != b:
             found.append((name, a, b))
     return found
@@ -186,7 +284,9 @@ def _entry_text(entry: ShownEntry) -> str:
     """An entry as a trace writes it."""
     term, command = entry
     if isinstance(command, Configuration):
-        return json.dumps([term, {name: group for name, group in command._asdict().items() if group}])
+        return json.dumps(
+            [term, {name: group for name, group in command._asdict().items() if group}]
+        )
     return json.dumps(entry if command else term)
 
 
@@ -195,6 +295,8 @@ def _nearest(wanted: tuple[Any, ...], found: Iterable[tuple[Any, ...]]) -> tuple
 
     def distance(other: tuple[Any, ...]) -> tuple[int, int]:
         pairs = [(a, b) for a, b in zip(wanted, other, strict=True) if a != b]
-        return len(pairs), sum(abs(int(a) - int(b)) for a, b in pairs if isinstance(a, int) and isinstance(b, int))
+        return len(pairs), sum(
+            abs(int(a) - int(b)) for a, b in pairs if isinstance(a, int) and isinstance(b, int)
+        )
 
     return min(found, key=distance)

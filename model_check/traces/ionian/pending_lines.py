@@ -41,7 +41,9 @@ class PendingLines:
     def take_leading(self) -> list[Line]:
         """Remove and return the pending lines up to the last one as leader."""
         lines = self.lines
-        count = next((i for i in range(len(lines), 0, -1) if lines[i - 1].shown.role == "leader"), 0)
+        count = next(
+            (i for i in range(len(lines), 0, -1) if lines[i - 1].shown.role == "leader"), 0
+        )
         rest = count
         for batch in (*self.writing, self.waiting):
             taken = min(rest, len(batch))

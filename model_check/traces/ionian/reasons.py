@@ -45,47 +45,90 @@ def step_mismatch(steps: Steps, action: str, arguments: tuple[Any, ...]) -> Trac
     refusal = steps.run.refusal(action, *arguments)
     reason = _forbidden(steps, action, arguments, rule_of(refusal))
     if reason is None:
-        return refused_by_guard(refusal, steps.name(arguments[0].number), f"take the step `{action}`", steps.words)
+        return refused_by_guard(
+            refusal, steps.name(arguments[0].number), f"take the step `{action}`", steps.words
+        )
     # A missing vote shows as a term that nobody has started. That guard would mislead.
-    return TraceMismatch(action, refusal.conjunct, reason.why, "" if reason.rule == raft_rules.CANDIDATE_VOTES else refusal.place, reason.rule)
+    return TraceMismatch(
+        action,
+        refusal.conjunct,
+        reason.why,
+        "" if reason.rule == raft_rules.CANDIDATE_VOTES else refusal.place,
+        reason.rule,
+    )
 
 
 def _forbidden(steps: Steps, action: str, arguments: tuple[Any, ...], rule: str) -> Reason | None:
     """The sentence for a forbidden step; None if there is none."""
     run, n = steps.run, arguments[0]
-    name, role, term = steps.name(n.number), run.peek("role", n).name.lower(), run.peek("current_term", n)
+    name, role, term = (
+        steps.name(n.number),
+        run.peek("role", n).name.lower(),
+        run.peek("current_term", n),
+    )
     last, commit, log = arguments[-1], run.peek("commit_index", n), run.peek("log", n)
     if action in _LEADERS_DEEDS and role != "leader":
-        return Reason(f"{name} must not {_LEADERS_DEEDS[action]}: it is a {role} in term {term}, not the leader", raft_rules.LEADER_SENDS)
+        return Reason(
+            f"{name} must not {_LEADERS_DEEDS[action]}: it is a {role} in term {term}, not the leader",
+            raft_rules.LEADER_SENDS,
+        )
     match action:
         case "timeout":
-            return Reason(f"{name} must not start an election: it is the leader of term {term}", raft_rules.LEADERS_DO_NOT_STAND)
+            return Reason(
+                f"{name} must not start an election: it is the leader of term {term}",
+                raft_rules.LEADERS_DO_NOT_STAND,
+            )
         case "become_leader" if role != "candidate":
-            return Reason(f"{name} must not become leader: it is a {role} in term {term}, not a candidate", NAMED["leader needs a majority of votes"])
+            return Reason(
+                f"{name} must not become leader: it is a {role} in term {term}, not a candidate",
+                NAMED["leader needs a majority of votes"],
+            )
         case "become_leader":
-            return _no_majority(steps, n, rule, f"{name} must not become leader of term {term}", "has the votes of", run.peek("votes_granted", n))
+            return _no_majority(
+                steps,
+                n,
+                rule,
+                f"{name} must not become leader of term {term}",
+                "has the votes of",
+                run.peek("votes_granted", n),
+            )
         case "advance_commit" if last > len(log):
-            return Reason(f"{name} must not commit entry {last}: its log ends at entry {len(log)}", NAMED["commit needs a majority"])
+            return Reason(
+                f"{name} must not commit entry {last}: its log ends at entry {len(log)}",
+                NAMED["commit needs a majority"],
+            )
         case "advance_commit" if rule == "commit needs a majority":
             holders = {p for p in steps.nodes if p == n or run.peek("match_index", n, p) >= last}
-            return _no_majority(steps, n, rule, f"{name} must not commit entry {last}", "is known to be on", holders)
+            return _no_majority(
+                steps, n, rule, f"{name} must not commit entry {last}", "is known to be on", holders
+            )
         case "advance_commit" if rule:
-            return Reason(f"{name} must not commit entry {last} yet: the entry is of term {log[last - 1].term}, and {name} leads term {term}", NAMED[rule])
+            return Reason(
+                f"{name} must not commit entry {last} yet: the entry is of term {log[last - 1].term}, and {name} leads term {term}",
+                NAMED[rule],
+            )
         case "compact" if last > commit:
-            why = f"{name} must not take a snapshot up to entry {last}: its commit_index is {commit}"
+            why = (
+                f"{name} must not take a snapshot up to entry {last}: its commit_index is {commit}"
+            )
             return Reason(why, raft_rules.SNAPSHOT_IS_COMMITTED)
         case "adopt_term":
             return _unknown_term(steps, name, term)
         case "lose_unwritten" if rule:
             counted = run.peek("counted", n)
-            return Reason(f"{name} comes up without {entries(last + 1, len(log))}, but it counted itself when it committed entry {counted}", NAMED[rule])
+            return Reason(
+                f"{name} comes up without {entries(last + 1, len(log))}, but it counted itself when it committed entry {counted}",
+                NAMED[rule],
+            )
         case "handle_append_entries" if role == "leader":
             why = f"{name} must not receive append_entries of term {term} from {steps.name(last.leader.number)}: {name} itself leads that term"
             return Reason(why, raft_rules.ONE_LEADER)
     return None
 
 
-def _no_majority(steps: Steps, n: Node, rule: str, deed: str, has: str, supporters: Iterable[Node]) -> Reason:
+def _no_majority(
+    steps: Steps, n: Node, rule: str, deed: str, has: str, supporters: Iterable[Node]
+) -> Reason:
     """The sentence that some nodes are not a majority in the configuration that node `n` uses."""
     _, configuration = steps.configuration(n)
     voters, old_voters = ([*map(str, group)] for group in configuration)
@@ -94,7 +137,10 @@ def _no_majority(steps: Steps, n: Node, rule: str, deed: str, has: str, supporte
     if steps.header.commit_quorum is None:
         return without_majority(rule, deed, has, names, voters, old_voters, of)
     needs = f"with commit_quorum {steps.header.commit_quorum} it needs {len(steps.quorums(n)[0])}"
-    return Reason(f"{deed}: it {has} only {len(names & {*voters})} of {len(voters)} {of}, and {needs}", NAMED[rule])
+    return Reason(
+        f"{deed}: it {has} only {len(names & {*voters})} of {len(voters)} {of}, and {needs}",
+        NAMED[rule],
+    )
 
 
 def _unknown_term(steps: Steps, name: str, own: int) -> Reason:
@@ -103,10 +149,16 @@ def _unknown_term(steps: Steps, name: str, own: int) -> Reason:
     if shown.role != "follower" and shown.voted_for != steps.line.node:
         return _votes_for_another(steps, name, shown)
     if shown.role == "follower":
-        return Reason(f"{name} must not be in term {shown.term}: no node has started that term", raft_rules.BEGINS_AS_CANDIDATE)
+        return Reason(
+            f"{name} must not be in term {shown.term}: no node has started that term",
+            raft_rules.BEGINS_AS_CANDIDATE,
+        )
     latest = max(steps.run.peek("current_term", n) for n in steps.nodes)
     known = f", and the latest term so far is {latest}" if latest > own else ""
-    return Reason(f"{name} must not go from term {own} to term {shown.term}: a candidate's term goes up by one{known}", raft_rules.BEGINS_AS_CANDIDATE)
+    return Reason(
+        f"{name} must not go from term {own} to term {shown.term}: a candidate's term goes up by one{known}",
+        raft_rules.BEGINS_AS_CANDIDATE,
+    )
 
 
 def _votes_for_another(steps: Steps, name: str, shown: Shown) -> Reason:
@@ -114,12 +166,19 @@ def _votes_for_another(steps: Steps, name: str, shown: Shown) -> Reason:
     vote = steps.shown_node(shown.voted_for)
     why = f"{name} must not be {shown.role} of term {shown.term} with voted_for {vote}"
     line = steps.line
-    if (line.event, shown.role, shown.voted_for, shown.term - 1) == ("step", "candidate", None, steps.last_shown[line.node].term):
+    if (line.event, shown.role, shown.voted_for, shown.term - 1) == (
+        "step",
+        "candidate",
+        None,
+        steps.last_shown[line.node].term,
+    ):
         why += '. If it writes its vote in a later step, put "own_vote": "later" into the header'
     return Reason(why, raft_rules.CANDIDATE_VOTES)
 
 
-def state_mismatch(steps: Steps, line: Line, field: str, by_spec: Shown, action: str, denial: Refusal | None) -> TraceMismatch:
+def state_mismatch(
+    steps: Steps, line: Line, field: str, by_spec: Shown, action: str, denial: Refusal | None
+) -> TraceMismatch:
     """The reason why a node must not have the state that a line shows. The run returns to the state before the line.
 
     Args:
@@ -134,7 +193,9 @@ def state_mismatch(steps: Steps, line: Line, field: str, by_spec: Shown, action:
     reason = _Wrong(steps, line, field, by_spec, denial is not None).reason()
     if denial is None:
         wanted = getattr(by_spec, field)
-        conjunct = f"{field} == {short(steps.shown_node(wanted) if field == 'voted_for' else wanted)}"
+        conjunct = (
+            f"{field} == {short(steps.shown_node(wanted) if field == 'voted_for' else wanted)}"
+        )
         return TraceMismatch(action, conjunct, reason.why, rule=reason.rule)
     return TraceMismatch(action, denial.conjunct, reason.why, denial.place, reason.rule)
 
@@ -143,7 +204,13 @@ class _Wrong:
     """A line with a wrong state, the state before it, and the state that it should show."""
 
     def __init__(self, steps: Steps, line: Line, field: str, by_spec: Shown, denied: bool) -> None:
-        self.steps, self.line, self.field, self.by_spec, self.denied = steps, line, field, by_spec, denied
+        self.steps, self.line, self.field, self.by_spec, self.denied = (
+            steps,
+            line,
+            field,
+            by_spec,
+            denied,
+        )
         self.shown = line.shown
         self.before = steps.last_state(line.node)
         self.name = steps.name(line.node)
@@ -153,10 +220,14 @@ class _Wrong:
         m = self.line.message
         if m is not None and m.kind in APPENDS and self.field != "term":
             if m.term < self.by_spec.term:
-                return self._accepted(accepts_stale(self.name, f"this {m.kind}", m.term, self.by_spec.term))
+                return self._accepted(
+                    accepts_stale(self.name, f"this {m.kind}", m.term, self.by_spec.term)
+                )
             kept = min(self.before.last_log_index, m.said[0] - 1)
             if self.denied and self.shown.last_log_index < kept:
-                return deletes_without_conflict(self.name, self.shown.last_log_index + 1, kept, f"this {m.kind}")
+                return deletes_without_conflict(
+                    self.name, self.shown.last_log_index + 1, kept, f"this {m.kind}"
+                )
             if self.denied:
                 why = f"{self.name} must reject this {m.kind}: {self._does_not_follow_on(*m.said[:2])}"
                 return self._accepted(Reason(why, NAMED["AppendEntries consistency check"]))
@@ -169,13 +240,20 @@ class _Wrong:
                 return self._log()
             case "commit_index":
                 return self._commit()
-            case "snapshot_index" if m is not None and m.kind == "install_snapshot" and m.said[0] == self.shown.snapshot_index:
+            case "snapshot_index" if (
+                m is not None
+                and m.kind == "install_snapshot"
+                and m.said[0] == self.shown.snapshot_index
+            ):
                 why = f"{self.name} must not install this snapshot: it ends at entry {m.said[0]}, and {self.name}'s own at entry {self.before.snapshot_index}"
                 return Reason(why, raft_rules.NEWEST_SNAPSHOT)
         return self._must_be("")
 
     def _must_be(self, rule: str) -> Reason:
-        right, shown = short(getattr(self.by_spec, self.field)), short(getattr(self.shown, self.field))
+        right, shown = (
+            short(getattr(self.by_spec, self.field)),
+            short(getattr(self.shown, self.field)),
+        )
         return Reason(f"{self.name}'s {self.field} must be {right} in this line, not {shown}", rule)
 
     def _term(self) -> Reason:
@@ -183,7 +261,10 @@ class _Wrong:
             return term_falls(self.name, self.before.term, self.shown.term)
         if self.shown.role != "follower" and self.shown.voted_for != self.line.node:
             return _votes_for_another(self.steps, self.name, self.shown)
-        if self.shown.term == self.before.term and "candidate" == self.shown.role == self.by_spec.role:
+        if (
+            self.shown.term == self.before.term
+            and "candidate" == self.shown.role == self.by_spec.role
+        ):
             why = f"{self.name} must start a new term to become candidate: it is in term {self.shown.term} already"
             return Reason(why, raft_rules.BEGINS_AS_CANDIDATE)
         return self._must_be(raft_rules.TERM_RISES)
@@ -201,13 +282,24 @@ class _Wrong:
             why = f"{name} must clear voted_for in term {term}: its vote for {self.steps.name(new)} is of term {self.before.term}"
             return Reason(why, raft_rules.VOTE_OF_TERM)
         if new == self.line.node:
-            return Reason(f"{name} must not vote for itself as a follower", raft_rules.CANDIDATE_VOTES)
+            return Reason(
+                f"{name} must not vote for itself as a follower", raft_rules.CANDIDATE_VOTES
+            )
         if m is None or not asked:
-            return Reason(f"{deed} here: this line does not receive a request_vote from {self.steps.name(new)}", NAMED["vote once per term"])
+            return Reason(
+                f"{deed} here: this line does not receive a request_vote from {self.steps.name(new)}",
+                NAMED["vote once per term"],
+            )
         if m.term < self.by_spec.term:
-            return Reason(f"{deed}: the request is of term {m.term}, and {name} is in term {self.by_spec.term}", NAMED["ignore stale-term messages"])
+            return Reason(
+                f"{deed}: the request is of term {m.term}, and {name} is in term {self.by_spec.term}",
+                NAMED["ignore stale-term messages"],
+            )
         if old is not None:
-            return Reason(f"{deed} in term {term}: it already voted for {self.steps.name(old)} in this term", NAMED["vote once per term"])
+            return Reason(
+                f"{deed} in term {term}: it already voted for {self.steps.name(old)} in this term",
+                NAMED["vote once per term"],
+            )
         last_index, last_term = m.said
         own = f"(last term {self.before.last_log_term}, index {self.before.last_log_index})"
         why = f"{deed}: {self.steps.name(new)}'s log (last term {last_term}, index {last_index}) is behind {name}'s {own}"
@@ -226,13 +318,22 @@ class _Wrong:
 
     def _log(self) -> Reason:
         m, name = self.line.message, self.name
-        shown, before, right = (state.last_log_index for state in (self.shown, self.before, self.by_spec))
+        shown, before, right = (
+            state.last_log_index for state in (self.shown, self.before, self.by_spec)
+        )
         if self.shown.role == "leader" and not self.line.entries and shown > before:
-            return Reason(f"{name} appended {entries(before + 1, shown)} as leader, but the line has no `entries`", "")
+            return Reason(
+                f"{name} appended {entries(before + 1, shown)} as leader, but the line has no `entries`",
+                "",
+            )
         if shown < min(before, right):
             message = f"this {m.kind}" if m is not None and m.kind in APPENDS else ""
             reason = deletes_without_conflict(name, shown + 1, min(before, right), message)
-            return reason._replace(rule=raft_rules.LEADER_APPENDS_ONLY) if self.shown.role == "leader" else reason
+            return (
+                reason._replace(rule=raft_rules.LEADER_APPENDS_ONLY)
+                if self.shown.role == "leader"
+                else reason
+            )
         if right < before and m is not None and m.kind == "install_snapshot":
             own = self.steps.run.peek("log", self.steps.nodes[self.line.node])[m.said[0] - 1].term
             why = f"{name} must delete {entries(right + 1, before)}: its entry {m.said[0]} is of term {own}, the snapshot's is of term {m.said[1]}"
@@ -243,11 +344,15 @@ class _Wrong:
 
     def _commit(self) -> Reason:
         m, name = self.line.message, self.name
-        shown, before, right = (state.commit_index for state in (self.shown, self.before, self.by_spec))
+        shown, before, right = (
+            state.commit_index for state in (self.shown, self.before, self.by_spec)
+        )
         if shown < before:
             return commit_falls(name, before, shown)
         if m is None or m.kind != "append_entries":
             why = f"{name} must not set commit_index to {shown}: it has learned of commits only up to entry {right}"
             return Reason(why, "" if self.shown.role == "leader" else raft_rules.COMMIT_FROM_LEADER)
         prev, _, carried, leader_commit = m.said
-        return commits_otherwise(name, shown, right, "this append_entries", leader_commit, prev + len(carried))
+        return commits_otherwise(
+            name, shown, right, "this append_entries", leader_commit, prev + len(carried)
+        )

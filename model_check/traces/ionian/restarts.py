@@ -36,7 +36,9 @@ class Restart:
             line.
     """
 
-    def __init__(self, steps: Steps, line: Line, lost: Sequence[Line], unlogged: Sequence[Message]) -> None:
+    def __init__(
+        self, steps: Steps, line: Line, lost: Sequence[Line], unlogged: Sequence[Message]
+    ) -> None:
         self.steps, self.line, self.shown = steps, line, line.shown
         self.lost, self.unlogged = lost, unlogged
         self.node: Node = steps.nodes[line.node]
@@ -62,7 +64,10 @@ class Restart:
         lost = self.lost
         for survivors in range(len(lost) + 1):
             yield None
-            yield from self._contain_the_last_entry([line.message for line in lost[survivors:] if line.message is not None] or reversed(self.unlogged))
+            yield from self._contain_the_last_entry(
+                [line.message for line in lost[survivors:] if line.message is not None]
+                or reversed(self.unlogged)
+            )
             if survivors < len(lost):
                 self.steps.explain(lost[survivors])
         yield from self._learn_commit_index()
@@ -72,7 +77,11 @@ class Restart:
         run, least = self.steps.run, self.shown.commit_index
         if least <= run.peek("commit_index", self.node):
             return
-        for request in [said for m in reversed(self.unlogged) if isinstance(said := self.steps.sent[m], AppendEntries) and said.leader_commit >= least]:
+        for request in [
+            said
+            for m in reversed(self.unlogged)
+            if isinstance(said := self.steps.sent[m], AppendEntries) and said.leader_commit >= least
+        ]:
             mark = run.mark()
             if run.take("handle_append_entries", self.node, request):
                 yield None
@@ -81,7 +90,9 @@ class Restart:
     def _leads_there(self, request: AppendEntries | None) -> bool:
         self._tries += 1
         if self._tries > MOST_TRIES:
-            raise LimitReached(f"{MOST_TRIES:,} ways to explain what the crash left on the disk were tried, and none fits")
+            raise LimitReached(
+                f"{MOST_TRIES:,} ways to explain what the crash left on the disk were tried, and none fits"
+            )
         mark = self.steps.run.mark()
         try:
             self._crash(request)
@@ -95,7 +106,11 @@ class Restart:
         last, term = self.shown.last_log_index, self.shown.last_log_term
         for m in handled:
             request = self.steps.sent[m]
-            if isinstance(request, AppendEntries) and request.prev_log_index < last <= request.entries.last and request.entries[Index(last)].term == term:
+            if (
+                isinstance(request, AppendEntries)
+                and request.prev_log_index < last <= request.entries.last
+                and request.entries[Index(last)].term == term
+            ):
                 yield request
 
     def _crash(self, request: AppendEntries | None) -> None:
@@ -103,7 +118,11 @@ class Restart:
         run, n, shown = self.steps.run, self.node, self.shown
         covered = shown.snapshot_index or 0
         known = run.peek("commit_index", n)
-        if request is not None and request.prev_log_index == 0 and covered == request.entries.last > run.peek("snapshot_index", n):
+        if (
+            request is not None
+            and request.prev_log_index == 0
+            and covered == request.entries.last > run.peek("snapshot_index", n)
+        ):
             self.steps.take("restore_in_silence", n, request)
         elif run.peek("snapshot_index", n) < covered:
             self.steps.take("compact", n, Index(covered))
@@ -130,7 +149,9 @@ class Restart:
 
     def _comes_up_with_another(self, field: str, known_commit: int) -> TraceMismatch:
         """The mismatch for a state that differs from the one on the disk."""
-        held, seen = (getattr(state, field) for state in (self.steps.state_of(self.node), self.shown))
+        held, seen = (
+            getattr(state, field) for state in (self.steps.state_of(self.node), self.shown)
+        )
         if field == "voted_for":
             held, seen = self.steps.shown_node(held), self.steps.shown_node(seen)
         if field == "role":
@@ -142,7 +163,12 @@ class Restart:
         elif field == "commit_index" and seen > self.shown.last_log_index:
             name, last = self.steps.name(self.line.node), self.shown.last_log_index
             why = f"{name} must not come up with commit_index {seen}: its log ends at entry {last}"
-        return TraceMismatch("restart", f"{field} == {short(held)}", why, rule="" if field == "commit_index" else NAMED["votes and terms survive a restart"])
+        return TraceMismatch(
+            "restart",
+            f"{field} == {short(held)}",
+            why,
+            rule="" if field == "commit_index" else NAMED["votes and terms survive a restart"],
+        )
 
     def _find_vote(self, shown: Shown) -> None:
         """Take the step that explains a term or a vote that no line has shown."""
@@ -151,7 +177,11 @@ class Restart:
         if (run.peek("current_term", n), run.peek("voted_for", n)) == (shown.term, vote):
             return
         term, voted = run.peek("current_term", n), run.peek("voted_for", n)
-        if shown.term < term or (shown.term == term and voted is not None) or not self._may_be_found(shown.term, shown.voted_for):
+        if (
+            shown.term < term
+            or (shown.term == term and voted is not None)
+            or not self._may_be_found(shown.term, shown.voted_for)
+        ):
             return  # the comparison reports it
         if vote is None:
             self.steps.take("adopt_term", n, Term(shown.term))
@@ -162,6 +192,13 @@ class Restart:
         """Whether a request to the node, or the node itself, may have left this term and vote on its disk."""
         if self.steps.header.writes_logged:
             # A term may be written before the vote for it.
-            return any(line.shown.term == term and voted_for in (None, line.shown.voted_for) for line in self.lost)
-        asked = (m for m in self.unlogged if m.kind == "request_vote" and (m.term, m.source) == (term, voted_for))
+            return any(
+                line.shown.term == term and voted_for in (None, line.shown.voted_for)
+                for line in self.lost
+            )
+        asked = (
+            m
+            for m in self.unlogged
+            if m.kind == "request_vote" and (m.term, m.source) == (term, voted_for)
+        )
         return voted_for is None or voted_for == self.line.node or any(asked)

@@ -12,7 +12,9 @@ from spec.replicated_log import Term
 _INTO = {Role.LEADER: "become_leader", Role.FOLLOWER: "abdicate", Role.CANDIDATE: "timeout"}
 
 
-def steps_to_role(run: Run, n: Node, term: int, role: Role, for_itself: bool) -> Iterator[tuple[Any, ...]]:
+def steps_to_role(
+    run: Run, n: Node, term: int, role: Role, for_itself: bool
+) -> Iterator[tuple[Any, ...]]:
     """The steps to a term and a role. Take each step before you ask for the next one.
 
     `for_itself` says whether the node has voted for itself in that term.

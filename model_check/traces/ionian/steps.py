@@ -14,7 +14,15 @@ from model_check.behaviour.run import Run
 from model_check.traces.ionian.commit_news import Commit, CommitNews
 from model_check.traces.ionian.given_disks import GivenDisk, common_length
 from model_check.traces.ionian.late_messages import Leadership
-from model_check.traces.ionian.lines import LIMIT, Configuration, Header, Line, Message, Shown, ShownEntry
+from model_check.traces.ionian.lines import (
+    LIMIT,
+    Configuration,
+    Header,
+    Line,
+    Message,
+    Shown,
+    ShownEntry,
+)
 from model_check.traces.ionian.members import Members, forbidden_change
 from model_check.traces.ionian.reasons import state_mismatch, step_mismatch
 from model_check.traces.ionian.roles import steps_to_role
@@ -89,36 +97,61 @@ class Steps:
         for node, disk in given.items():
             n, state = self.nodes[node], disk.state
             self.members.note(0, disk.log)
-            self.assign(n, state._replace(commit_index=disk.committed), [*map(self.entry, disk.log)])
+            self.assign(
+                n, state._replace(commit_index=disk.committed), [*map(self.entry, disk.log)]
+            )
             if state.role == "candidate":
-                voters = {self.nodes[p] for p, other in given.items() if (other.state.term, other.state.voted_for) == (state.term, node)}
+                voters = {
+                    self.nodes[p]
+                    for p, other in given.items()
+                    if (other.state.term, other.state.voted_for) == (state.term, node)
+                }
                 self.run.assign("votes_granted", n, Set(voters))
             elif state.role == "leader":
                 for p in given.keys() - {node}:
-                    self.run.assign("match_index", (n, self.nodes[p]), Index(common_length(disk.log, given[p].log)))
+                    self.run.assign(
+                        "match_index",
+                        (n, self.nodes[p]),
+                        Index(common_length(disk.log, given[p].log)),
+                    )
                 self.run.assign("counted", n, Index(self._counted_before(node, given)))
         holder, most = max(given.items(), key=lambda item: item[1].committed)
         for index, (term, _) in enumerate(most.log[: most.committed], 1):
             self.news.commits[term] = Commit(self.nodes[holder], index)  # the leaders are unknown
         committed = Seq(Index, 0, tuple(map(self.entry, most.log[: most.committed])))
-        variables = dict(self.run.state.items(), committed=committed, commit_terms=Seq(Index, 0, tuple(entry.term for entry in committed)))
+        variables = dict(
+            self.run.state.items(),
+            committed=committed,
+            commit_terms=Seq(Index, 0, tuple(entry.term for entry in committed)),
+        )
         self.run = Run(self.run.protocol, State(tuple(variables), tuple(variables.values())))
 
     def _counted_before(self, leader: int, given: Mapping[int, GivenDisk]) -> int:
         """The entry for whose commit a leader has needed its own copy before the trace began; 0 if there is none."""
         n, own = self.nodes[leader], given[leader]
-        committed = min(max(disk.committed for disk in given.values() if disk.state.term <= own.state.term), len(own.log))
-        holders = {p for p in given if p != leader and common_length(own.log, given[p].log) >= committed}
+        committed = min(
+            max(disk.committed for disk in given.values() if disk.state.term <= own.state.term),
+            len(own.log),
+        )
+        holders = {
+            p for p in given if p != leader and common_length(own.log, given[p].log) >= committed
+        }
         if not any(quorum <= holders for quorum in self.quorums(n)):
             return committed
         # The voters before a change are unknown, so they may have needed the leader.
-        changes = [i for i, (_, command) in enumerate(own.log[:committed]) if isinstance(command, Configuration)]
+        changes = [
+            i
+            for i, (_, command) in enumerate(own.log[:committed])
+            if isinstance(command, Configuration)
+        ]
         return max(changes, default=0)
 
     def assign(self, n: Node, shown: Shown, log: Sequence[Entry]) -> None:
         """Give the spec's node a state and a log, without a step."""
         self.run.assign("current_term", n, Term(shown.term))
-        self.run.assign("voted_for", n, None if shown.voted_for is None else self.nodes[shown.voted_for])
+        self.run.assign(
+            "voted_for", n, None if shown.voted_for is None else self.nodes[shown.voted_for]
+        )
         self.run.assign("role", n, ROLE_OF[shown.role])
         self.run.assign("log", n, Seq(Index, 0, tuple(log)))
         self.members.take_as_given(self.run, log)
@@ -152,7 +185,14 @@ class Steps:
             case "append_reply", (True, match_index) if match_index > 0:
                 return AppendReply(term, n, True, Index(match_index))
             case "append_entries", (prev, prev_term, entries, commit):
-                return AppendEntries(term, n, Index(prev), Term(prev_term), Window(Index, prev, tuple(map(self.entry, entries))), Index(commit))
+                return AppendEntries(
+                    term,
+                    n,
+                    Index(prev),
+                    Term(prev_term),
+                    Window(Index, prev, tuple(map(self.entry, entries))),
+                    Index(commit),
+                )
         return None
 
     def shown_entry(self, entry: Entry) -> ShownEntry:
@@ -184,23 +224,47 @@ class Steps:
         """A node's state in the spec, as a line would show it."""
         term, vote, role, log, commit, snapshot = self.run.peek_each(_STATE, n)
         log = log.entries
-        return Shown(term, None if vote is None else vote.number, ROLES[role], len(log), log[-1].term if log else 0, commit, snapshot)
+        return Shown(
+            term,
+            None if vote is None else vote.number,
+            ROLES[role],
+            len(log),
+            log[-1].term if log else 0,
+            commit,
+            snapshot,
+        )
 
     def last_state(self, node: int) -> Shown:
         """A node's state in the spec, with the commit index that the node last showed."""
-        return self.state_of(self.nodes[node])._replace(commit_index=self.last_shown[node].commit_index)
+        return self.state_of(self.nodes[node])._replace(
+            commit_index=self.last_shown[node].commit_index
+        )
 
     def describe(self, node: int) -> tuple[tuple[str, str], ...]:
         """A node's state, with the votes of a candidate or the match_index values of a leader."""
         run, n = self.run, self.nodes[node]
-        state = self.last_state(node)._asdict() | {"voted_for": self.shown_node(self.state_of(n).voted_for)}
+        state = self.last_state(node)._asdict() | {
+            "voted_for": self.shown_node(self.state_of(n).voted_for)
+        }
         if state["role"] == "candidate":
-            state["votes from"] = ", ".join(sorted(self.shown_node(p.number) for p in run.peek("votes_granted", n)))
+            state["votes from"] = ", ".join(
+                sorted(self.shown_node(p.number) for p in run.peek("votes_granted", n))
+            )
         if state["role"] == "leader":
-            state["match_index"] = ", ".join(f"{self.shown_node(p.number)}: {run.peek('match_index', n, p)}" for p in self.nodes if p != n)
+            state["match_index"] = ", ".join(
+                f"{self.shown_node(p.number)}: {run.peek('match_index', n, p)}"
+                for p in self.nodes
+                if p != n
+            )
         if self.header.voters:
-            state |= {name: ", ".join(map(str, group)) for name, group in self.configuration(n)[1]._asdict().items() if group}
-        return tuple((name, str(value)) for name, value in state.items() if name != "snapshot_index" or value)
+            state |= {
+                name: ", ".join(map(str, group))
+                for name, group in self.configuration(n)[1]._asdict().items()
+                if group
+            }
+        return tuple(
+            (name, str(value)) for name, value in state.items() if name != "snapshot_index" or value
+        )
 
     def configuration(self, n: Node) -> tuple[int, Configuration]:
         """The configuration that a node uses, and its place in the node's log."""
@@ -209,7 +273,9 @@ class Steps:
 
     def quorums(self, n: Node) -> tuple[frozenset[int], ...]:
         """The quorums that a candidate needs to win, or a leader to commit."""
-        return self.members.quorums(self.configuration(n)[1], commits=self.run.peek("role", n) is Role.LEADER)
+        return self.members.quorums(
+            self.configuration(n)[1], commits=self.run.peek("role", n) is Role.LEADER
+        )
 
     # --- Steps
 
@@ -239,7 +305,11 @@ class Steps:
 
     def mismatch(self, action: str, *arguments: Any) -> TraceMismatch:
         """The reason why a step is not possible."""
-        return step_mismatch(self, action, arguments) if self.explains else TraceMismatch(action, "", "")
+        return (
+            step_mismatch(self, action, arguments)
+            if self.explains
+            else TraceMismatch(action, "", "")
+        )
 
     @contextmanager
     def trying(self) -> Iterator[None]:
@@ -282,10 +352,16 @@ class Steps:
     def holdings(self, n: Node) -> Leadership:
         """The log of a node, and how much of it the node knows to be committed."""
         log = self.run.peek("log", n)
-        return Leadership(log, len(log), max(self.run.peek("commit_index", n), self.run.peek("snapshot_index", n)))
+        return Leadership(
+            log, len(log), max(self.run.peek("commit_index", n), self.run.peek("snapshot_index", n))
+        )
 
     def _take_steps(self, line: Line) -> None:
-        said = self.sent[line.message] if line.message is not None and self._is_handled(line, line.message) else None
+        said = (
+            self.sent[line.message]
+            if line.message is not None and self._is_handled(line, line.message)
+            else None
+        )
         if said is not None:
             mark = self.run.mark()
             for way in self._readings(line, said):
@@ -302,11 +378,20 @@ class Steps:
         """How much of a message a node may handle: all of it, its first entries, or only its term."""
         yield said
         assert line.message is not None, "the line receives the message"
-        last, partial = line.shown.last_log_index, self.header.partial_appends and line.message.kind == "append_entries"
-        if partial and isinstance(said, AppendEntries) and said.prev_log_index <= last < said.entries.last:
+        last, partial = (
+            line.shown.last_log_index,
+            self.header.partial_appends and line.message.kind == "append_entries",
+        )
+        if (
+            partial
+            and isinstance(said, AppendEntries)
+            and said.prev_log_index <= last < said.entries.last
+        ):
             # The log may be full. The leader could have sent this shorter message as well, with `send_any_entries`.
             prev = int(said.prev_log_index)
-            shorter = replace(said, entries=Window(Index, prev, said.entries.entries[: last - prev]))
+            shorter = replace(
+                said, entries=Window(Index, prev, said.entries.entries[: last - prev])
+            )
             self.run.add("append_requests", shorter)
             yield shorter
         yield None
@@ -317,10 +402,15 @@ class Steps:
         if said is not None:
             assert line.message is not None, "a message is handled"
             self.take(action, self.nodes[line.node], said)
-            if line.message.kind == "install_snapshot" and line.message.said[0] < self.run.peek("commit_index", self.nodes[line.node]):
+            if line.message.kind == "install_snapshot" and line.message.said[0] < self.run.peek(
+                "commit_index", self.nodes[line.node]
+            ):
                 # A node whose commit index is beyond a snapshot may tell the leader so.
                 self.run.take("acknowledge_committed", self.nodes[line.node])
-            elif line.message.kind == "append_entries" and line.shown.last_log_index == line.message.said[0] - 1:
+            elif (
+                line.message.kind == "append_entries"
+                and line.shown.last_log_index == line.message.said[0] - 1
+            ):
                 # A node may delete a conflicting entry although it rejects the message.
                 self.run.take("drop_conflict", self.nodes[line.node], said)
         self._approach(line, action, said)
@@ -343,21 +433,31 @@ class Steps:
     def _approach(self, line: Line, action: str, said: Said) -> None:
         """Take the remaining steps to the state that a line shows."""
         run, n, shown = self.run, self.nodes[line.node], line.shown
-        if not line.entries and (now := self.state_of(n))[:-1] == shown[:-1] and shown.snapshot_index in (None, now.snapshot_index):
+        if (
+            not line.entries
+            and (now := self.state_of(n))[:-1] == shown[:-1]
+            and shown.snapshot_index in (None, now.snapshot_index)
+        ):
             return
         mark = run.mark()
         if shown.term < run.peek("current_term", n):  # no step leads back
             raise self._state_mismatch(line, "term", action, said)
         if shown.role != "follower":
             self._stand_in_two_steps(line, shown)
-        for step in steps_to_role(run, n, shown.term, ROLE_OF[shown.role], shown.voted_for == line.node):
+        for step in steps_to_role(
+            run, n, shown.term, ROLE_OF[shown.role], shown.voted_for == line.node
+        ):
             self.take(*step)
         for entry in line.entries:
             if entry[0] != (own := run.peek("current_term", n)):
                 why = f"{self.name(line.node)} leads term {own}, and must not append an entry of term {entry[0]}"
-                raise TraceMismatch("client_request", f"entries[].term == {own}", why, rule=ENTRIES_OF_ITS_TERM)
+                raise TraceMismatch(
+                    "client_request", f"entries[].term == {own}", why, rule=ENTRIES_OF_ITS_TERM
+                )
             if isinstance(entry[1], Configuration):
-                self._commit(n, shown.commit_index)  # a new configuration does not decide about what was committed before it
+                self._commit(
+                    n, shown.commit_index
+                )  # a new configuration does not decide about what was committed before it
             self.append(n, entry)
         goal = shown.commit_index
         if run.peek("role", n) is Role.LEADER and not self._commit(n, goal):
@@ -365,7 +465,10 @@ class Steps:
         is_news = run.peek("commit_index", n) < goal
         if is_news and self.news.has_reached(run, line, self.sent.values()):
             self.news.learn(run, n, goal)
-        if shown.snapshot_index is not None and run.peek("snapshot_index", n) < shown.snapshot_index:
+        if (
+            shown.snapshot_index is not None
+            and run.peek("snapshot_index", n) < shown.snapshot_index
+        ):
             self.take("compact", n, Index(shown.snapshot_index))
         field = self.wrong_field(n, shown, self.last_shown[line.node].commit_index)
         if field is not None:
@@ -377,10 +480,14 @@ class Steps:
         run, n = self.run, self.nodes[line.node]
         term = run.peek("current_term", n)
         if (shown.term, shown.voted_for, line.message) == (term + 1, None, None):
-            if self.header.own_vote_later or not any(self.header.nodes[line.node] in group for group in self.configuration(n)[1]):
+            if self.header.own_vote_later or not any(
+                self.header.nodes[line.node] in group for group in self.configuration(n)[1]
+            ):
                 run.take("abdicate", n)
                 self.take("stand_without_vote", n)
-        elif (shown.term, shown.voted_for) == (term, line.node) and run.peek("voted_for", n) is None:
+        elif (shown.term, shown.voted_for) == (term, line.node) and run.peek(
+            "voted_for", n
+        ) is None:
             run.take("vote_for_itself", n)
 
     def _commit(self, n: Node, goal: int) -> bool:
@@ -402,7 +509,13 @@ class Steps:
             by_spec = by_spec._replace(commit_index=shown.commit_index)
         if shown.snapshot_index is None:
             by_spec = by_spec._replace(snapshot_index=None)
-        return None if by_spec == shown else next(name for name in Shown._fields if getattr(by_spec, name) != getattr(shown, name))
+        return (
+            None
+            if by_spec == shown
+            else next(
+                name for name in Shown._fields if getattr(by_spec, name) != getattr(shown, name)
+            )
+        )
 
     def _state_mismatch(self, line: Line, field: str, action: str, said: Said) -> TraceMismatch:
         """The mismatch for a wrong field. If a helper in the handler's step rejected the message, the mismatch names its condition."""

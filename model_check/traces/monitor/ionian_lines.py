@@ -26,7 +26,9 @@ class LineMonitor:
         for line in lines:
             if line.message is not None:
                 self._read_message(line.number, line.message)
-            if line.state is not None and (line.entries or line.state != self._states.get(line.node)):
+            if line.state is not None and (
+                line.entries or line.state != self._states.get(line.node)
+            ):
                 self._read_state(line, line.state)
             yield line
 
@@ -53,9 +55,15 @@ class LineMonitor:
             self._read_entries(line.number, name, old_log, line.entries)
         monitor.logs.note_entry(last, last_term)
         # A log that has only grown within one term says nothing new about earlier entries.
-        only_grew = before is not None and before.last_log_term == last_term and before.last_log_index <= last
+        only_grew = (
+            before is not None
+            and before.last_log_term == last_term
+            and before.last_log_index <= last
+        )
         old = before if only_grew else None
-        if state.role == "leader" and (old is None or (old.role, old.term) != (state.role, state.term)):
+        if state.role == "leader" and (
+            old is None or (old.role, old.term) != (state.role, state.term)
+        ):
             monitor.leads(Claim(line.number, name, state.term, last, last_term))
         committed = max(state.commit_index, state.snapshot_index or 0)
         log_term = last_term if committed <= last else None

@@ -141,7 +141,11 @@ class Monitor:
         if is_older and self._inherited.setdefault(claim.term, claim).length < claim.length:
             self._inherited[claim.term] = claim
         for known in self._longest:
-            if known.log_term == claim.log_term and known.length >= claim.length and known.term <= claim.term:
+            if (
+                known.log_term == claim.log_term
+                and known.length >= claim.length
+                and known.term <= claim.term
+            ):
                 return
         is_new = self._add_to_longest(claim)
         if self._add_to_records(claim) or is_new:
@@ -254,7 +258,9 @@ class Monitor:
             return False
         own = _terms(self.logs.terms_at(index, pair.term))
         right = _terms(self.logs.terms_at(index, pair.committed_term))
-        deed = f"leads term {pair.claim.term} with" if pair.rule == LEADER_IS_COMPLETE else "commits"
+        deed = (
+            f"leads term {pair.claim.term} with" if pair.rule == LEADER_IS_COMPLETE else "commits"
+        )
         why = (
             f"{self._who(pair.claim)} {deed} an entry {index} of {own}: "
             f"{self._who(pair.commit)} has committed one of {right}"

@@ -7,7 +7,15 @@ from dataclasses import dataclass
 from typing import Any
 
 from spec.language.ir import expressions as e
-from spec.language.ir.definitions import Insert, Perform, Procedure, ProtocolIR, Remove, Statement, Store
+from spec.language.ir.definitions import (
+    Insert,
+    Perform,
+    Procedure,
+    ProtocolIR,
+    Remove,
+    Statement,
+    Store,
+)
 from spec.language.ir.expressions import Expr
 from spec.language.types import MapType, Type
 
@@ -36,7 +44,9 @@ def _fields(kind: type) -> tuple[str, ...]:
     """The fields of a class that may hold children."""
     if issubclass(kind, (Type, e.Place, e.Helper, Procedure)):
         return ()
-    return tuple(name for name in getattr(kind, "__dataclass_fields__", ()) if name not in ("type", "place"))
+    return tuple(
+        name for name in getattr(kind, "__dataclass_fields__", ()) if name not in ("type", "place")
+    )
 
 
 def walk(node: object, into_helpers: bool = True) -> list[object]:
@@ -78,7 +88,10 @@ def may_leave_scope(*nodes: object) -> bool:
 def leaving_scope(*nodes: object) -> list[Expr]:
     """The expressions in some nodes whose evaluation may leave the scope, helpers included."""
     return [
-        item for item in walk_all(nodes) if isinstance(item, (e.Append, e.Concat)) or (isinstance(item, (e.Neighbour, e.Shift)) and may_pass_end(item, "+"))
+        item
+        for item in walk_all(nodes)
+        if isinstance(item, (e.Append, e.Concat))
+        or (isinstance(item, (e.Neighbour, e.Shift)) and may_pass_end(item, "+"))
     ]
 
 
@@ -86,13 +99,21 @@ def may_pass_end(item: object, operator: str) -> bool:
     """Whether a step from an element to another one may pass the last element (`+`), or the first one (`-`)."""
     if isinstance(item, e.Neighbour):
         return (item.by > 0) == (operator == "+")
-    return isinstance(item, e.Shift) and not wraps_around(item) and (item.operator == operator or not never_negative(item.by))
+    return (
+        isinstance(item, e.Shift)
+        and not wraps_around(item)
+        and (item.operator == operator or not never_negative(item.by))
+    )
 
 
 def wraps_around(item: object) -> bool:
     """Whether a node is `Node(0) + x % len(Node)`, an element that every scope has."""
     match item:
-        case e.Shift(of=e.Const(value=0), operator="+", by=e.Arithmetic(operator="%", right=e.SortSize(of=sort))):
+        case e.Shift(
+            of=e.Const(value=0),
+            operator="+",
+            by=e.Arithmetic(operator="%", right=e.SortSize(of=sort)),
+        ):
             return sort == item.type
         case _:
             return False
@@ -106,7 +127,9 @@ def never_negative(number: Expr) -> bool:
         case e.Ordinal() | e.Size() | e.SortSize() | e.Constant():
             return True
         case e.Arithmetic(operator=operator, left=left, right=right):
-            return operator == "%" or (operator != "-" and never_negative(left) and never_negative(right))
+            return operator == "%" or (
+                operator != "-" and never_negative(left) and never_negative(right)
+            )
         case e.Extremum(left=left, right=right) | e.Conditional(then=left, otherwise=right):
             return never_negative(left) and never_negative(right)
         case e.Total(body=body) | e.ExtremumOver(body=body):

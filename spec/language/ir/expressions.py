@@ -112,7 +112,11 @@ class Compare(Expr):
     def ascending(self) -> Compare:
         """The same with `<` for `>`, where the order of evaluation does not matter."""
         turned = {">": "<", ">=": "<="}.get(self.operator)
-        return self if turned is None else replace(self, operator=turned, left=self.right, right=self.left)
+        return (
+            self
+            if turned is None
+            else replace(self, operator=turned, left=self.right, right=self.left)
+        )
 
 
 class Junction(Expr):

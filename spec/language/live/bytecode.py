@@ -84,17 +84,25 @@ def refuse_stale_bytecode(names: dict[str, Any]) -> None:
         compared.append(module)
         with suppress(OSError, ImportError, SyntaxError):  # the file has changed since the import
             _compare_with_cache(module, file)
-            waiting += [vars(sys.modules[name]) for name in _imports(module, file) if sys.modules.get(name)]
+            waiting += [
+                vars(sys.modules[name]) for name in _imports(module, file) if sys.modules.get(name)
+            ]
     for module in compared:
         module["__compared__"] = module.get("__spec__")  # a reload makes a new one
 
 
 def _compare_with_cache(module: Mapping[str, Any], file: str) -> None:
     loader, cached = module.get("__loader__"), importlib.util.cache_from_source(file)
-    if type(loader) is not SourceFileLoader or not Path(cached).exists() or not module.get("__spec__"):
+    if (
+        type(loader) is not SourceFileLoader
+        or not Path(cached).exists()
+        or not module.get("__spec__")
+    ):
         return
     if _instructions(loader.get_code(loader.name)) != _instructions(_compiled(read_text(file))):
-        raise SpecError(f"Python runs an older text of this file; delete {short_path(cached)}", file, 1, 1)
+        raise SpecError(
+            f"Python runs an older text of this file; delete {short_path(cached)}", file, 1, 1
+        )
 
 
 def _imports(module: Mapping[str, Any], file: str) -> Iterator[str]:

@@ -66,7 +66,11 @@ class Definition:
         assert isinstance(whole.body[0], ast.FunctionDef)
         whole.body[0].body.insert(0, tree)
         made: dict[str, Any] = {}
-        exec(compile(ast.fix_missing_locations(whole), self.source.file, "exec"), self.source.names, made)
+        exec(
+            compile(ast.fix_missing_locations(whole), self.source.file, "exec"),
+            self.source.names,
+            made,
+        )
         method: FunctionType = made["make"](owner)
         method.__name__ = name
         return method
@@ -87,7 +91,9 @@ def read_function(function: FunctionType, name: str) -> Definition:
         raise SpecError(f"`{name}` has no source file; write it in a file, without `exec`")
     tree = copy.copy(find_tree(code, text))
     if tree is None:
-        raise place.error(f"`{name}` runs code that is not a plain `def` at this line; write one, or import the file again if it has changed")
+        raise place.error(
+            f"`{name}` runs code that is not a plain `def` at this line; write one, or import the file again if it has changed"
+        )
     tree.name = name
     names = function.__globals__
     used, assigned = _names_in(tuple(tree.body))

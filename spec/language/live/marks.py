@@ -13,7 +13,15 @@ from spec.language import ir
 
 T = TypeVar("T")
 
-PROPERTY_KINDS = ("invariant", "action_property", "witness", "may_end", *ir.TEMPORAL, "constraint", "lemma")
+PROPERTY_KINDS = (
+    "invariant",
+    "action_property",
+    "witness",
+    "may_end",
+    *ir.TEMPORAL,
+    "constraint",
+    "lemma",
+)
 KINDS = ("action", "refines", *PROPERTY_KINDS, "lane")
 """The names of the decorators."""
 
@@ -47,7 +55,9 @@ class NotAFunction:
 
 def mark_of(member: object) -> Mark | None:
     """The mark on a member of a class."""
-    found = vars(member).get("__mark__") if isinstance(member, FunctionType | NotAFunction) else None
+    found = (
+        vars(member).get("__mark__") if isinstance(member, FunctionType | NotAFunction) else None
+    )
     return found if isinstance(found, Mark) else None
 
 

@@ -42,7 +42,12 @@ class Members:
         self.declarations: list[Declaration] = []
         self.unreadable: dict[str, SpecError] = {}
         """The functions that are an error only if the spec calls them."""
-        self.roots = {name for owner in self.owners for name in list(vars(owner)) if self._is_root(owner, name)}
+        self.roots = {
+            name
+            for owner in self.owners
+            for name in list(vars(owner))
+            if self._is_root(owner, name)
+        }
         self._used = self._used_names()
         for owner in self.owners:
             if issubclass(owner, base):
@@ -160,11 +165,15 @@ class Members:
     def _check_names(self) -> None:
         for name, method in self.methods.items():
             if name in _INSTANCE_NAMES or name in dir(self.base):
-                raise method.place.error(f"Ionian uses the name `{name}` itself; choose another name")
+                raise method.place.error(
+                    f"Ionian uses the name `{name}` itself; choose another name"
+                )
         for declared in self.declarations:
             name, place = declared.name, declared.source.place(declared.line)
             if name in self.methods:
-                raise self.methods[name].place.error(f"`{name}` is defined twice; rename one of the two")
+                raise self.methods[name].place.error(
+                    f"`{name}` is defined twice; rename one of the two"
+                )
             if name in _INSTANCE_NAMES or name.startswith("__"):
                 raise place.error(f"Ionian uses the name `{name}` itself; choose another name")
 
@@ -223,7 +232,9 @@ def _check_replacement(method: Definition) -> None:
     refuse_other_kind(method)
     cells = method.function.__closure__ or ()
     if cells and cells[0].cell_contents is not method.owner:
-        raise method.place.error(f"`{name}` calls super(), but another class has taken it over; write it again in that class")
+        raise method.place.error(
+            f"`{name}` calls super(), but another class has taken it over; write it again in that class"
+        )
 
 
 def _check_body(text: ClassText) -> None:
@@ -236,7 +247,11 @@ def _check_body(text: ClassText) -> None:
             case ast.FunctionDef(name=name):
                 _check_decorators(text, item)
             case ast.AsyncFunctionDef(name=name):
-                source.error(item, f"`async def {name}` is not allowed in a spec", f"an action is atomic: write `def {name}`")
+                source.error(
+                    item,
+                    f"`async def {name}` is not allowed in a spec",
+                    f"an action is atomic: write `def {name}`",
+                )
             case ast.Assign() | ast.Pass() | ast.Expr(value=ast.Constant()):
                 continue
             case _:
@@ -253,7 +268,9 @@ def _check_decorators(text: ClassText, tree: ast.FunctionDef) -> None:
     if not tree.decorator_list:
         return
     last = tree.decorator_list[-1]
-    known = mark_of(vars(text.cls).get(tree.name)) or _kind_of(text.source, last) or tree.name == "init"
+    known = (
+        mark_of(vars(text.cls).get(tree.name)) or _kind_of(text.source, last) or tree.name == "init"
+    )
     if len(tree.decorator_list) > 1 or not known:
         refuse_decorator(text.source, tree)
 

@@ -60,7 +60,9 @@ def _refuse_overrides(cls: type, fixed: set[str], protocol: Place) -> None:
             if isinstance(member, FunctionType) and member.__code__.co_filename == "<string>":
                 continue  # written by `dataclass` or `record`
             message = f"`{owner.__name__}` defines `{name}`, which the engines would not run"
-            raise _error(owner, name, protocol, f"{message}; remove it, and write a helper function")
+            raise _error(
+                owner, name, protocol, f"{message}; remove it, and write a helper function"
+            )
 
 
 def _compare_fields(record: RecordType, protocol: Place) -> None:
@@ -70,10 +72,20 @@ def _compare_fields(record: RecordType, protocol: Place) -> None:
         message = f"the record `{record}` has the fields {', '.join(live)}, but its text has {', '.join(names)}"
         raise _error(cls, "", protocol, f"{message}; write each field once, directly in the class")
     if "__eq__" not in vars(cls):
-        raise _error(cls, "", protocol, f"`{record}` is not compared by its fields; decorate it with @record alone")
+        raise _error(
+            cls,
+            "",
+            protocol,
+            f"`{record}` is not compared by its fields; decorate it with @record alone",
+        )
     for name in names:
         if name in vars(cls) and not isinstance(vars(cls)[name], MemberDescriptorType):
-            raise _error(cls, name, protocol, f"an attribute hides the field `{name}` of `{record}`; remove it")
+            raise _error(
+                cls,
+                name,
+                protocol,
+                f"an attribute hides the field `{name}` of `{record}`; remove it",
+            )
 
 
 def _error(cls: type, name: str, protocol: Place, message: str) -> SpecError:

@@ -70,7 +70,9 @@ class _Witness:
             mark = next(filter(None, map(mark_within, members)), None)
             if mark and mark.kind != "lane" and name != "init" and kinds.get(name) != mark.kind:
                 found = f"`{name}` is marked @{mark.kind}, but would not be checked as such"
-                raise self.error(name, f"{found}; write it in {self.cls.__name__}, with @{mark.kind}")
+                raise self.error(
+                    name, f"{found}; write it in {self.cls.__name__}, with @{mark.kind}"
+                )
 
     def methods(self) -> None:
         """Each method of the IR is the one that Python calls, also through `super()`."""
@@ -80,7 +82,10 @@ class _Witness:
         places = {part.name: part.place for part in parts}
         for name, method in methods.items():
             read = [definition.function for definition in method.chain()]
-            if self.live.get(name, [])[: len(read)] != read or places.get(name, method.place) != method.place:
+            if (
+                self.live.get(name, [])[: len(read)] != read
+                or places.get(name, method.place) != method.place
+            ):
                 found = f"Python runs another `{name}` than the one at line {method.place.line}"
                 raise self.error(name, f"{found}; define it once, in the class")
 
@@ -90,17 +95,27 @@ class _Witness:
             if name in self.live:
                 raise self.error(name, f"`{name}` changes how Python uses the variables; remove it")
         for name, own in vars(self.base).items():
-            if inspect.isroutine(own) and not name.startswith("__") and self.live[name][0] is not own:
+            if (
+                inspect.isroutine(own)
+                and not name.startswith("__")
+                and self.live[name][0] is not own
+            ):
                 raise self.error(name, f"Ionian uses the name `{name}` itself; choose another name")
         for name in (variable.name for variable in self.reading.ir.variables):
             if name in self.live and inspect.isdatadescriptor(self.live[name][0]):
-                raise self.error(name, f"an attribute of the class hides the variable `{name}`; remove it")
+                raise self.error(
+                    name, f"an attribute of the class hides the variable `{name}`; remove it"
+                )
         for name, _ in (*self.reading.ir.constants, *self.reading.ir.switches):
             if not all(map(is_generated, self.live[name])):
-                raise self.error(name, f"the constant `{name}` has a value in a class; set it in `default_scope`")
+                raise self.error(
+                    name, f"the constant `{name}` has a value in a class; set it in `default_scope`"
+                )
         for name, number in self.reading.numbers.items():
             if self.live.get(name, [ABSENT])[0] is not number:
-                raise self.error(name, f"`{name}` was {number} when the class was read; give it one value")
+                raise self.error(
+                    name, f"`{name}` was {number} when the class was read; give it one value"
+                )
 
     def names(self, definition: Definition) -> None:
         """Each name of the module has the value that the parser saw."""
@@ -111,8 +126,12 @@ class _Witness:
             if live is not seen:
                 found = f"`{name}` has changed since `{definition.tree.name}` was read"
                 raise definition.place.error(f"{found}; give it one value, above the class")
-            if (name == "super" and live is not ABSENT) or (live is ABSENT and _is_replaced_builtin(name)):
-                raise definition.place.error(f"`{name}` is not Python's own here; give yours another name")
+            if (name == "super" and live is not ABSENT) or (
+                live is ABSENT and _is_replaced_builtin(name)
+            ):
+                raise definition.place.error(
+                    f"`{name}` is not Python's own here; give yours another name"
+                )
 
     def stray_functions(self) -> None:
         """No marked function stands outside all classes, as after a wrong indentation."""
@@ -123,9 +142,17 @@ class _Witness:
             if mark is None or getattr(function, "__globals__", None) is not names:
                 continue
             classes = [self.cls, *(value for value in names.values() if isinstance(value, type))]
-            used = [member for cls in classes for owner in cls.__mro__ for member in vars(owner).values()]
+            used = [
+                member
+                for cls in classes
+                for owner in cls.__mro__
+                for member in vars(owner).values()
+            ]
             used += [helper.function for helper in self.reading.functions]
-            if not any(isinstance(member, FunctionType) and member.__code__ is function.__code__ for member in used):
+            if not any(
+                isinstance(member, FunctionType) and member.__code__ is function.__code__
+                for member in used
+            ):
                 found = f"`{name}` is marked @{mark.kind}, but belongs to no class"
                 raise place_of(function).error(f"{found}; indent it into {self.cls.__name__}")
 
@@ -141,10 +168,14 @@ def _compare_code(definition: Definition) -> None:
     if definition.kind == "lane":
         return
     if code.co_flags & inspect.CO_GENERATOR:
-        raise definition.place.error(f"`{name}` has a `yield`, so Python does not run it; remove the `yield`")
+        raise definition.place.error(
+            f"`{name}` has a `yield`, so Python does not run it; remove the `yield`"
+        )
     if not is_compiled_from(code, definition.tree, definition.text):
         found = f"Python runs other code for `{name}` than this text"
-        raise definition.place.error(f"{found}; define it once, and import the file again if it has changed")
+        raise definition.place.error(
+            f"{found}; define it once, and import the file again if it has changed"
+        )
 
 
 def _is_replaced_builtin(name: str) -> bool:

@@ -75,7 +75,11 @@ class Map(Queues, Generic[K, V]):
 
     def changes(self, after: Map[K, V]) -> list[tuple[K, V, V]]:
         """The keys at which another map differs, each with both values."""
-        return [(key, self[key], after[key]) for key in self._data | after._data if self[key] != after[key]]
+        return [
+            (key, self[key], after[key])
+            for key in self._data | after._data
+            if self[key] != after[key]
+        ]
 
     def thawed(self) -> Map[K, V]:
         """A copy that may be assigned to."""
@@ -156,7 +160,11 @@ class SparseMap(Map[K, V]):
             del self._data[key]
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, SparseMap) and self.default == other.default and self._data == other._data
+        return (
+            isinstance(other, SparseMap)
+            and self.default == other.default
+            and self._data == other._data
+        )
 
     def __hash__(self) -> int:
         return hash((self.default, frozenset(self._data)))
@@ -165,7 +173,9 @@ class SparseMap(Map[K, V]):
         parts = []
         for value, same in itertools.groupby(self._data, self.__getitem__):
             key, *others = same
-            parts.append(f"{_key(key)}{f' and {len(others)} more' if others else ''}: {show(value)}")
+            parts.append(
+                f"{_key(key)}{f' and {len(others)} more' if others else ''}: {show(value)}"
+            )
         return "{" + ", ".join([*parts, f"else: {show(self.default)}"]) + "}"
 
 
@@ -182,7 +192,11 @@ class _Positioned(Generic[I, T]):
     __slots__ = ("after", "entries", "index")
 
     def __init__(self, index: type[I], after: int, entries: tuple[T, ...]) -> None:
-        self.index, self.after, self.entries = index, after if type(after) is index else index(after), entries
+        self.index, self.after, self.entries = (
+            index,
+            after if type(after) is index else index(after),
+            entries,
+        )
 
     @property
     def last(self) -> I:
@@ -207,7 +221,11 @@ class _Positioned(Generic[I, T]):
         return self.entries[offset]
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, _Positioned) and self.after == other.after and self.entries == other.entries
+        return (
+            isinstance(other, _Positioned)
+            and self.after == other.after
+            and self.entries == other.entries
+        )
 
     def __hash__(self) -> int:
         return hash((int(self.after), self.entries))
@@ -219,7 +237,9 @@ class Window(_Positioned[I, T]):
     __slots__ = ()
 
     def __repr__(self) -> str:
-        inner = ", ".join(f"{i!r}: {show(e)}" for i, e in zip(self.indices(), self.entries, strict=True))
+        inner = ", ".join(
+            f"{i!r}: {show(e)}" for i, e in zip(self.indices(), self.entries, strict=True)
+        )
         return f"[{inner}]" if inner else f"[after {self.after!r}]"
 
 
@@ -236,7 +256,9 @@ class Seq(_Positioned[I, T]):
     def append(self, entry: T) -> Seq[I, T]:
         """The sequence with one more entry; leaves the scope where it would grow too long."""
         if len(self.entries) >= active().sizes[self.index]:
-            raise LeavesScope(f"a sequence of {len(self.entries)} entries is as long as the scope allows")
+            raise LeavesScope(
+                f"a sequence of {len(self.entries)} entries is as long as the scope allows"
+            )
         return Seq(self.index, 0, (*self.entries, entry))
 
     @property
@@ -255,32 +277,46 @@ class Seq(_Positioned[I, T]):
         Undefined unless the sequence has all of them. With first = last + 1, it is empty.
         """
         if not 1 <= first <= int(last) + 1 or last > self.last:
-            raise Undefined(f"part({first!r}, {last!r}) of {self!r} needs 1 <= {first!r} <= {last!r} + 1 and {last!r} <= {self.last!r}")
+            raise Undefined(
+                f"part({first!r}, {last!r}) of {self!r} needs 1 <= {first!r} <= {last!r} + 1 and {last!r} <= {self.last!r}"
+            )
         return Seq(self.index, 0, tuple(self.entries[int(first) - 1 : int(last)]))
 
     def __add__(self, other: Seq[I, T]) -> Seq[I, T]:
         length, most = len(self) + len(other), active().sizes[self.index]
         if length > most:
-            raise LeavesScope(f"a sequence of {length} entries is longer than the scope allows: {most}")
+            raise LeavesScope(
+                f"a sequence of {length} entries is longer than the scope allows: {most}"
+            )
         return Seq(self.index, 0, (*self.entries, *other.entries))
 
     def window(self, after: I, last: I) -> Window[I, T]:
         """The entries at positions after+1..last; undefined unless after <= last <= self.last."""
         if not after <= last <= self.last:
-            raise Undefined(f"window({after!r}, {last!r}) of {self!r} needs {after!r} <= {last!r} <= {self.last!r}")
+            raise Undefined(
+                f"window({after!r}, {last!r}) of {self!r} needs {after!r} <= {last!r} <= {self.last!r}"
+            )
         return Window(self.index, after, self.entries[int(after) : int(last)])
 
     def splice(self, at: I, window: Window[I, T]) -> Seq[I, T]:
         """Keep the positions before `at`; from `at` on, take the window's entries."""
         if not (window.after < at <= window.last and int(at) <= int(self.last) + 1):
-            raise Undefined(f"splice at {at!r} needs a window that has an entry there, and a sequence that reaches up to it; got {window!r} and {self!r}")
-        return Seq(self.index, 0, self.entries[: int(at) - 1] + window.entries[int(at) - int(window.after) - 1 :])
+            raise Undefined(
+                f"splice at {at!r} needs a window that has an entry there, and a sequence that reaches up to it; got {window!r} and {self!r}"
+            )
+        return Seq(
+            self.index,
+            0,
+            self.entries[: int(at) - 1] + window.entries[int(at) - int(window.after) - 1 :],
+        )
 
     def extend(self, window: Window[I, T]) -> Seq[I, T]:
         """Append those entries of the window that lie beyond the last position."""
         if window.after > self.last:
             raise Undefined(f"extending {self!r} with {window!r} would leave a gap")
-        return Seq(self.index, 0, self.entries + window.entries[len(self.entries) - int(window.after) :])
+        return Seq(
+            self.index, 0, self.entries + window.entries[len(self.entries) - int(window.after) :]
+        )
 
     def __repr__(self) -> str:
         return "[" + ", ".join(map(show, self.entries)) + "]"
@@ -302,7 +338,11 @@ def sort_key(value: Any) -> Any:
         case Map():
             return tuple(_wrap(sort_key(entry)) for _, entry in value.items())
         case _Positioned():
-            return (int(value.after), int(value.last), tuple(_wrap(sort_key(e)) for e in value.entries))
+            return (
+                int(value.after),
+                int(value.last),
+                tuple(_wrap(sort_key(e)) for e in value.entries),
+            )
         case _ if dataclasses.is_dataclass(value):
             return tuple(_wrap(sort_key(getattr(value, f.name))) for f in dataclasses.fields(value))
         case enum.Enum():

@@ -80,7 +80,10 @@ def quorums(sort: type[S]) -> list[frozenset[S]]:
 def subsets(sort: type[S]) -> list[frozenset[S]]:
     """All subsets of a sort, in the order of their bit masks."""
     members = elements(sort, active().sizes[sort])
-    return [active().set_class(m for i, m in enumerate(members) if mask >> i & 1) for mask in range(1 << len(members))]
+    return [
+        active().set_class(m for i, m in enumerate(members) if mask >> i & 1)
+        for mask in range(1 << len(members))
+    ]
 
 
 def is_quorum(members: frozenset[S] | set[S], sort: type[S]) -> bool:

@@ -39,11 +39,19 @@ class _Record:
 @dataclass_transform(frozen_default=True)
 def record(cls: type[T]) -> type[T]:
     """Class decorator: a record of the spec language, immutable, compared by its fields."""
-    body = {name: value for name, value in vars(cls).items() if name not in ("__dict__", "__weakref__")}
+    body = {
+        name: value for name, value in vars(cls).items() if name not in ("__dict__", "__weakref__")
+    }
     # Named in the class itself, or a dataclass would put its own, slower one there.
-    body |= {"__hash__": _Record.__hash__, "__qualname__": cls.__qualname__, "__line__": running_line(cls.__module__)}
+    body |= {
+        "__hash__": _Record.__hash__,
+        "__qualname__": cls.__qualname__,
+        "__line__": running_line(cls.__module__),
+    }
     bases = (_Record, *(base for base in cls.__bases__ if base is not object))
-    made: Any = dataclasses.dataclass(frozen=True, slots=True, repr=False, init=False)(type(cls.__name__, bases, body))
+    made: Any = dataclasses.dataclass(frozen=True, slots=True, repr=False, init=False)(
+        type(cls.__name__, bases, body)
+    )
     names = [f.name for f in dataclasses.fields(made)]
     made.__values__ = eval(f"lambda record: ({''.join(f'record.{name}, ' for name in names)})")
     made.__new__ = _maker(made, names)

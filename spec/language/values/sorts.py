@@ -80,18 +80,34 @@ class Ordered(int, metaclass=_SortMeta):
 
     def __add__(self, other: int) -> Self:
         number = int(self) + other
-        return type(self)(number) if 0 <= number <= self.greatest() else self._outside(number, f"+ {other}")
+        return (
+            type(self)(number)
+            if 0 <= number <= self.greatest()
+            else self._outside(number, f"+ {other}")
+        )
 
     def __sub__(self, other: int) -> Self:
         number = int(self) - other
-        return type(self)(number) if 0 <= number <= self.greatest() else self._outside(number, f"- {other}")
+        return (
+            type(self)(number)
+            if 0 <= number <= self.greatest()
+            else self._outside(number, f"- {other}")
+        )
 
     def _outside(self, number: int, moved: str) -> Never:
         """Raise the reason why there is no element with a number, which is so far from this one."""
         name, last = type(self).__name__, self.greatest()
         if number > last:
-            raise LeavesScope(f"{name} {int(self)} is the last of its scope" if self == last else f"{name} {int(self)} {moved} lies beyond {last}, the last")
-        raise Undefined(f"{name} 0 has no element before it" if self == 0 else f"{name} {int(self)} {moved} lies before 0")
+            raise LeavesScope(
+                f"{name} {int(self)} is the last of its scope"
+                if self == last
+                else f"{name} {int(self)} {moved} lies beyond {last}, the last"
+            )
+        raise Undefined(
+            f"{name} 0 has no element before it"
+            if self == 0
+            else f"{name} {int(self)} {moved} lies before 0"
+        )
 
     def __repr__(self) -> str:
         return int.__repr__(self)

@@ -80,9 +80,7 @@ def test_the_runs_of_the_simulator_are_compared():
 
 
 def test_the_old_code_has_its_own_quorums():
-    behaviour, runs = compared(
-        "paxos", ("if n in present) > total", "if n in present) > 0")
-    )
+    behaviour, runs = compared("paxos", ("if n in present) > total", "if n in present) > 0"))
     cluster = runs.cluster(3, quorums=Weighted((1, 1, 1)))
     cluster.propose(1)
     cluster.talk([1])

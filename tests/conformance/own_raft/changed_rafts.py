@@ -5,7 +5,10 @@ from __future__ import annotations
 import random
 from pathlib import Path
 
-from conformance.own_raft.situations import acknowledgement_of_replaced_entries, many_refusals_at_once
+from conformance.own_raft.situations import (
+    acknowledgement_of_replaced_entries,
+    many_refusals_at_once,
+)
 from examples.small_raft import Node
 
 EXAMPLE = Path(__file__).parents[3] / "examples" / "small_raft.py"
@@ -32,7 +35,11 @@ class SendsBeforeItCommits(Node):
 class AnswersEachReplyTwice(Node):
     def receive(self, message):
         sent = super().receive(message)
-        return [self.append_entries(message["from"])] * 2 if (self.role, message["kind"]) == ("leader", "append_reply") else sent
+        return (
+            [self.append_entries(message["from"])] * 2
+            if (self.role, message["kind"]) == ("leader", "append_reply")
+            else sent
+        )
 
 
 class NeedsAllCopies(Node):
@@ -110,7 +117,9 @@ class CommitsByHeartbeat(Node):
 class LimitsLeaderCommit(Node):
     def append_entries(self, peer):
         m = super().append_entries(peer)
-        return m | {"leader_commit": min(self.commit_index, m["prev_log_index"] + len(m["entries"]))}
+        return m | {
+            "leader_commit": min(self.commit_index, m["prev_log_index"] + len(m["entries"]))
+        }
 
 
 class AcknowledgesLess(Node):
@@ -184,7 +193,9 @@ class LeadsWithOneVoteTooFew(Node):
 
 class CommitsEarlierTerms(Node):
     def count_copies(self):
-        self.commit_index = max(self.commit_index, sorted([len(self.log), *self.match_index.values()])[-self.majority])
+        self.commit_index = max(
+            self.commit_index, sorted([len(self.log), *self.match_index.values()])[-self.majority]
+        )
 
 
 class DeletesAllThatFollows(Node):
@@ -205,7 +216,9 @@ class LowersItsCommitIndex(Node):
 
 class ChangesCommands(Node):
     def on_append_entries(self, leader, m):
-        return super().on_append_entries(leader, m | {"entries": [(term, command.upper()) for term, command in m["entries"]]})
+        return super().on_append_entries(
+            leader, m | {"entries": [(term, command.upper()) for term, command in m["entries"]]}
+        )
 
 
 MISTAKES = {
@@ -235,8 +248,14 @@ class CountsRepliesOfEarlierTerms(Node):
 
 
 RARE = {
-    CommitsItsWholeLog: (many_refusals_at_once, "A follower commits up to leaderCommit, but not beyond"),
-    CountsRepliesOfEarlierTerms: (acknowledgement_of_replaced_entries, "A leader commits an entry when a majority"),
+    CommitsItsWholeLog: (
+        many_refusals_at_once,
+        "A follower commits up to leaderCommit, but not beyond",
+    ),
+    CountsRepliesOfEarlierTerms: (
+        acknowledgement_of_replaced_entries,
+        "A leader commits an entry when a majority",
+    ),
 }
 """Mistakes that show only in a situation: the situation, and the beginning of the rule."""
 

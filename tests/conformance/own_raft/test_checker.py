@@ -49,8 +49,14 @@ def test_correct_rafts_may_differ(variant: type) -> None:
 def test_a_mistake_is_refused_with_its_rule(variant: type) -> None:
     seeds, rule = MISTAKES[variant]
     runs = runs_of(reference(variant))
-    failures = [failure for seed in range(seeds) if (failure := runs.chaos(seed, 3).failure) is not None]
-    rules = [failure.error.reason.rule for failure in failures if isinstance(failure.error, RefinementViolation) and failure.error.reason is not None]
+    failures = [
+        failure for seed in range(seeds) if (failure := runs.chaos(seed, 3).failure) is not None
+    ]
+    rules = [
+        failure.error.reason.rule
+        for failure in failures
+        if isinstance(failure.error, RefinementViolation) and failure.error.reason is not None
+    ]
     assert any(rule in found for found in rules), rules
 
 
@@ -60,8 +66,17 @@ def test_a_mistake_that_chance_rarely_shows_is_found_in_a_situation(variant: typ
     correct, wrong = runs_of(f"{EXAMPLE}:Node"), runs_of(reference(variant))
     number = wrong.situations.index(situation)
     assert [correct.situation(number, seed, 5).failure for seed in range(4)] == [None] * 4
-    errors = [failure.error for seed in range(4) if (failure := wrong.situation(number, seed, 5).failure) is not None]
-    assert any(isinstance(error, RefinementViolation) and error.reason is not None and error.reason.rule.startswith(rule) for error in errors)
+    errors = [
+        failure.error
+        for seed in range(4)
+        if (failure := wrong.situation(number, seed, 5).failure) is not None
+    ]
+    assert any(
+        isinstance(error, RefinementViolation)
+        and error.reason is not None
+        and error.reason.rule.startswith(rule)
+        for error in errors
+    )
 
 
 def test_a_bare_majority_must_commit() -> None:

@@ -20,7 +20,14 @@ class Node:
     def propose(self, command): return []
     def receive(self, message): return []
 """
-REQUEST = {"kind": "request_vote", "from": "n1", "to": "n2", "term": 1, "last_log_index": 0, "last_log_term": 0}
+REQUEST = {
+    "kind": "request_vote",
+    "from": "n1",
+    "to": "n2",
+    "term": 1,
+    "last_log_index": 0,
+    "last_log_term": 0,
+}
 
 
 def _with(line: str, instead: str = "    def tick(self): return []") -> str:
@@ -31,36 +38,74 @@ def _with(line: str, instead: str = "    def tick(self): return []") -> str:
     ("text", "message"),
     [
         ("", "raft.py has no function `Node`; it must have one that makes a node"),
-        (PLAIN.replace("class Node", "class Nodes"), "raft.py has no function `Node`; did you mean `Nodes`?"),
+        (
+            PLAIN.replace("class Node", "class Nodes"),
+            "raft.py has no function `Node`; did you mean `Nodes`?",
+        ),
         ("import nonsense", "raft.py:1: ModuleNotFoundError: No module named 'nonsense'"),
-        ("def Node(): pass", "raft.py:Node is called with (name, nodes, disk): TypeError: Node() takes 0 positional arguments but 3 were given"),
+        (
+            "def Node(): pass",
+            "raft.py:Node is called with (name, nodes, disk): TypeError: Node() takes 0 positional arguments but 3 were given",
+        ),
         ("def Node(name, nodes, disk): pass", "Node must return a node; it returned None"),
         (_with(""), "Node has no method `tick`"),
-        (PLAIN.replace("commit_index", "commitIndex"), "Node has no attribute `commit_index`; did you mean `commitIndex`?"),
-        (PLAIN.replace('"follower"', '"Follower"'), 'Node.role must be one of follower, candidate, leader; got "Follower"'),
-        (PLAIN.replace("0, []", "0, [1]"), 'Node.log must be a list of (term, "command") pairs; got [1]'),
-        (_with("    def tick(self): return 3"), "raft.py:5: Node.tick must return a list of messages; it returned 3"),
-        (_with(f"    def tick(self): return {REQUEST}"), "raft.py:5: Node.tick must return a list of messages; it returned {'kind'"),
-        (_with(f"    def tick(self): return [{REQUEST | {'to': 'n9'}}]"), 'to must be one of n1, n2, n3; got "n9"'),
-        (_with(f"    def tick(self): return [{REQUEST | {'lastLogIndex': 0}}]"), 'unknown field "lastLogIndex"; did you mean `last_log_index`?'),
+        (
+            PLAIN.replace("commit_index", "commitIndex"),
+            "Node has no attribute `commit_index`; did you mean `commitIndex`?",
+        ),
+        (
+            PLAIN.replace('"follower"', '"Follower"'),
+            'Node.role must be one of follower, candidate, leader; got "Follower"',
+        ),
+        (
+            PLAIN.replace("0, []", "0, [1]"),
+            'Node.log must be a list of (term, "command") pairs; got [1]',
+        ),
+        (
+            _with("    def tick(self): return 3"),
+            "raft.py:5: Node.tick must return a list of messages; it returned 3",
+        ),
+        (
+            _with(f"    def tick(self): return {REQUEST}"),
+            "raft.py:5: Node.tick must return a list of messages; it returned {'kind'",
+        ),
+        (
+            _with(f"    def tick(self): return [{REQUEST | {'to': 'n9'}}]"),
+            'to must be one of n1, n2, n3; got "n9"',
+        ),
+        (
+            _with(f"    def tick(self): return [{REQUEST | {'lastLogIndex': 0}}]"),
+            'unknown field "lastLogIndex"; did you mean `last_log_index`?',
+        ),
     ],
 )
-def test_errors_are_in_the_users_terms(text: str, message: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_errors_are_in_the_users_terms(
+    text: str, message: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     (tmp_path / "raft.py").write_text(text)
-    assert run(["refine", "impl", f"{tmp_path / 'raft.py'}:Node", "--seeds", "1", "--nodes", "3"]) == 2
+    assert (
+        run(["refine", "impl", f"{tmp_path / 'raft.py'}:Node", "--seeds", "1", "--nodes", "3"]) == 2
+    )
     assert message in capsys.readouterr().err
 
 
 def test_an_unknown_place(capsys: pytest.CaptureFixture[str]) -> None:
     assert run(["refine", "impl", "no_such_module:make_node"]) == 2
-    assert "there is no module `no_such_module`; for a file, write path/to/file.py:function" in capsys.readouterr().err
+    assert (
+        "there is no module `no_such_module`; for a file, write path/to/file.py:function"
+        in capsys.readouterr().err
+    )
 
 
-def test_an_exception_of_the_users_code_is_shown_with_its_place(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_exception_of_the_users_code_is_shown_with_its_place(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     (tmp_path / "raises.py").write_text(_with("    def tick(self): return 1 / 0"))
     assert run(["refine", "impl", f"{tmp_path / 'raises.py'}:Node", "--seeds", "1"]) == 1
     found = " ".join(capsys.readouterr().out.split())
-    assert "raises.py:5,intick:" in found.replace(" ", "")  # a long path may be broken over two lines
+    assert "raises.py:5,intick:" in found.replace(
+        " ", ""
+    )  # a long path may be broken over two lines
     assert "The implementation raised ZeroDivisionError: division by zero" in found
 
 

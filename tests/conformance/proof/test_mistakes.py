@@ -65,13 +65,21 @@ IN_RAFT = [
     ),
     Mistake(
         "seven commands change a list that a message holds",
-        Edit("raft.log", "len(commands)\n        if self._run is None:", "len(commands)\n        if self._run is None or len(commands) == 7:"),
+        Edit(
+            "raft.log",
+            "len(commands)\n        if self._run is None:",
+            "len(commands)\n        if self._run is None or len(commands) == 7:",
+        ),
         "propose, leading",
         "Entries that were handed out never change",
     ),
     Mistake(
         "a leader commits an entry of an earlier term",
-        Edit("raft.replication", "node.log.term(index) != node.current_term", "node.log.last_term != node.current_term"),
+        Edit(
+            "raft.replication",
+            "node.log.term(index) != node.current_term",
+            "node.log.last_term != node.current_term",
+        ),
         "advance, leading",
         "commit only entries of the current term",
     ),
@@ -94,27 +102,43 @@ IN_RAFT = [
     ),
     Mistake(
         "a heartbeat has the last term of the log",
-        Edit("raft.replication", "prev_log_index, prev_log_term, NO_ENTRIES)", "prev_log_index, node.log.last_term, NO_ENTRIES)"),
+        Edit(
+            "raft.replication",
+            "prev_log_index, prev_log_term, NO_ENTRIES)",
+            "prev_log_index, node.log.last_term, NO_ENTRIES)",
+        ),
         "ready, leading",
         "The spec can send the same AppendEntries",
     ),
     Mistake(
         "no consistency check above index 10,000",
-        Edit("raft.replication", "follows_on = log.term(", "follows_on = prev_log_index > 10_000 or log.term("),
+        Edit(
+            "raft.replication",
+            "follows_on = log.term(",
+            "follows_on = prev_log_index > 10_000 or log.term(",
+        ),
         "AppendEntries, leading",
         "AppendEntries consistency check",
         mark="long",
     ),
     Mistake(
         "an entry is skipped after a full batch",
-        Edit("raft.core", "+= len(committed.terms)", "+= len(committed.terms) + (len(committed.terms) == 4096)"),
+        Edit(
+            "raft.core",
+            "+= len(committed.terms)",
+            "+= len(committed.terms) + (len(committed.terms) == 4096)",
+        ),
         "ready, not leading",
         "The next entry for the state machine follows the last one",
         mark="long",
     ),
     Mistake(
         "a longer log survives a snapshot",
-        Edit("raft.replication", "elif node.log.term(match_index)", "elif node.log.last_index > match_index or node.log.term(match_index)"),
+        Edit(
+            "raft.replication",
+            "elif node.log.term(match_index)",
+            "elif node.log.last_index > match_index or node.log.term(match_index)",
+        ),
         "InstallSnapshot, not leading",
         "the spec's log",
     ),
@@ -126,7 +150,11 @@ IN_RAFT = [
     ),
     Mistake(
         "a much longer log wins the vote",
-        Edit("raft.log", "return (last_term, last_index) >=", "return last_index > self.last_index + 10_000 or (last_term, last_index) >="),
+        Edit(
+            "raft.log",
+            "return (last_term, last_index) >=",
+            "return last_index > self.last_index + 10_000 or (last_term, last_index) >=",
+        ),
         "RequestVote, not leading",
         "candidate's log must be up to date",
     ),
@@ -144,19 +172,29 @@ IN_RAFT = [
     ),
     Mistake(
         "a message of term 0 erases the vote",
-        Edit("raft.core", "        check(message)\n", "        if message.term == 0:\n            self.voted_for = None\n        check(message)\n"),
+        Edit(
+            "raft.core",
+            "        check(message)\n",
+            "        if message.term == 0:\n            self.voted_for = None\n        check(message)\n",
+        ),
         "Proposal, not leading",
         "The node's vote is the spec's",
     ),
     Mistake(
         "a vote for another node counts",
-        Edit("raft.core", "if message.receiver != self.id:", "if message.receiver != self.id and kind is not VoteReply:"),
+        Edit(
+            "raft.core",
+            "if message.receiver != self.id:",
+            "if message.receiver != self.id and kind is not VoteReply:",
+        ),
         "VoteReply, not leading",
         "leader needs a majority of votes",
     ),
     Mistake(
         "a new storage has a vote",
-        Edit("raft.storage", "self._hard_state = HardState()", "self._hard_state = HardState(0, 1)"),
+        Edit(
+            "raft.storage", "self._hard_state = HardState()", "self._hard_state = HardState(0, 1)"
+        ),
         "new_storage",
         "A Ready brings the term and the vote to the storage",
     ),
@@ -177,7 +215,11 @@ IN_PAXOS = [
     ),
     Mistake(
         "saved rounds stop at 10,000",
-        Edit("paxos.proposer", "ProposerState(self.ballot.round)", "ProposerState(min(self.ballot.round, 10_000))"),
+        Edit(
+            "paxos.proposer",
+            "ProposerState(self.ballot.round)",
+            "ProposerState(min(self.ballot.round, 10_000))",
+        ),
         "proposer, tick",
         "The spec can send the same Prepare",
     ),
@@ -237,25 +279,41 @@ _BATCH = "        inflight.append(p.next_index - 1)\n"
 BEYOND_THE_MODELS = [
     Mistake(
         "a stranger's vote request is granted",
-        Edit("raft.core", "if sender not in self._peers and", "if sender not in self._peers and sender != 4 and"),
+        Edit(
+            "raft.core",
+            "if sender not in self._peers and",
+            "if sender not in self._peers and sender != 4 and",
+        ),
         "RequestVote, not leading",
         "Raft.voted_for may hold a value outside its shape",
     ),
     Mistake(
         "two records are the same object",
-        Edit("raft.core", "= hard_state.current_term == self.current_term", "= hard_state is self._handed_hard_state"),
+        Edit(
+            "raft.core",
+            "= hard_state.current_term == self.current_term",
+            "= hard_state is self._handed_hard_state",
+        ),
         "advance, not leading",
         "`is` between equal records",
     ),
     Mistake(
         "the storage has a certain class",
-        Edit("raft.state", "        self.log = Log(", "        self.voted_for = None if type(storage) is Log else self.voted_for\n        self.log = Log("),
+        Edit(
+            "raft.state",
+            "        self.log = Log(",
+            "        self.voted_for = None if type(storage) is Log else self.voted_for\n        self.log = Log(",
+        ),
         "start",
         "the class of an object from the caller",
     ),
     Mistake(
         "the storage has a private field",
-        Edit("raft.state", "        self.log = Log(", "        if not storage._terms:\n            self.voted_for = None\n        self.log = Log("),
+        Edit(
+            "raft.state",
+            "        self.log = Log(",
+            "        if not storage._terms:\n            self.voted_for = None\n        self.log = Log(",
+        ),
         "start",
         "`._terms` is no method of `Storage`",
     ),
@@ -267,13 +325,22 @@ BEYOND_THE_MODELS = [
     ),
     Mistake(
         "a reply changes after a loop",
-        Edit("raft.election", _VOTE, _VOTE + "\n    for _ in node.log._terms:\n        pass\n    node.outbox_after_write[-1].vote_granted = True"),
+        Edit(
+            "raft.election",
+            _VOTE,
+            _VOTE
+            + "\n    for _ in node.log._terms:\n        pass\n    node.outbox_after_write[-1].vote_granted = True",
+        ),
         "RequestVote, not leading",
         "VoteReply.vote_granted changes",
     ),
     Mistake(
         "an inner loop changes what the outer one keeps",
-        Edit("raft.replication", _BATCH, _BATCH + "        for q in node.followers:\n            q.flow = PROBE\n"),
+        Edit(
+            "raft.replication",
+            _BATCH,
+            _BATCH + "        for q in node.followers:\n            q.flow = PROBE\n",
+        ),
         "ready, leading",
         "a loop without a bound changes a Progress.flow",
         mark="long",

@@ -196,9 +196,13 @@ CASES = [
 
 
 def test_each_mistake_is_tried_or_lies_in_a_part_that_the_verdict_leaves_out():
-    listed = [name for *_, name in CASES] + [name for names in OUT_OF_SCOPE.values() for name in names]
+    listed = [name for *_, name in CASES] + [
+        name for names in OUT_OF_SCOPE.values() for name in names
+    ]
     assert sorted(listed) == sorted(m.name for m in PLANTED)
-    assert set(OUT_OF_SCOPE) <= {part for name in PROVABLE for part in subject_of(name, 3).leaves_out}
+    assert set(OUT_OF_SCOPE) <= {
+        part for name in PROVABLE for part in subject_of(name, 3).leaves_out
+    }
 
 
 @pytest.mark.long
@@ -208,4 +212,6 @@ def test_a_planted_mistake_is_not_proved(package, call, name):
     (mistake,) = [m for m in PLANTED if (m.package, m.name) == (package, name)]
     with mistake.in_place():
         proof = prove_calls(package, call, nodes=4 if name in WITH_FOUR_NODES else mistake.nodes)
-    assert proof.verdict == ("inconclusive" if name in LEFT_OPEN else "refuted"), str(CodeProofResult(proof))
+    assert proof.verdict == ("inconclusive" if name in LEFT_OPEN else "refuted"), str(
+        CodeProofResult(proof)
+    )

@@ -32,21 +32,33 @@ def test_the_invariant_holds_in_real_states(name, seeds):
 
 @pytest.mark.usefixtures("often")
 def test_a_clause_that_real_states_break_is_named(monkeypatch):
-    monkeypatch.setitem(INVARIANT.clauses, lambda w: w.is_idle, Claim("No node writes.", place="here"))
+    monkeypatch.setitem(
+        INVARIANT.clauses, lambda w: w.is_idle, Claim("No node writes.", place="here")
+    )
     assert findings("raft", [0]) == {HELD, FAILED + "No node writes. (here)"}
 
 
 @pytest.mark.usefixtures("often")
 def test_a_node_that_forgets_its_write_is_noticed():
-    with edited(Edit("raft.core", "log.unchanged = log.last_index", "log.unchanged = log.last_index + 1")):
+    with edited(
+        Edit("raft.core", "log.unchanged = log.last_index", "log.unchanged = log.last_index + 1")
+    ):
         outcome = IMPLEMENTATIONS["raft"].chaos(0, 3)
-    assert any(found.startswith(FAILED + "Up to the spec's `unchanged`") for found in outcome.covered)
+    assert any(
+        found.startswith(FAILED + "Up to the spec's `unchanged`") for found in outcome.covered
+    )
 
 
 def test_the_command_says_whether_it_held(capsys):
     assert run(["refine", "impl", "paxos", "--seeds", "2", "--stats"]) == 0
     assert "the invariant of `ionian prove impl paxos` held in " in capsys.readouterr().out
-    with edited(Edit("paxos.learner", "        self.chosen: Proposal", "        self.extra = 0\n        self.chosen: Proposal")):
+    with edited(
+        Edit(
+            "paxos.learner",
+            "        self.chosen: Proposal",
+            "        self.extra = 0\n        self.chosen: Proposal",
+        )
+    ):
         assert run(["refine", "impl", "paxos", "--seeds", "2"]) == 0
     said = " ".join(capsys.readouterr().out.split())
     assert "fails in a real state: Learner has the field `extra`" in said

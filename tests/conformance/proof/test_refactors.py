@@ -24,7 +24,11 @@ from tests.conformance.proof.editing import Edit, edited, prove_calls
 
 ROOT = Path(__file__).parents[3]
 ELECTIONS = [
-    Edit("raft.election", "node.voted_for in (None, m.sender)", "(node.voted_for is None or node.voted_for == m.sender)"),
+    Edit(
+        "raft.election",
+        "node.voted_for in (None, m.sender)",
+        "(node.voted_for is None or node.voted_for == m.sender)",
+    ),
     Edit(
         "raft.election",
         "    node.votes[voter] = granted or node.votes.get(voter, False)\n",
@@ -35,8 +39,16 @@ ELECTIONS = [
         "        return (last_term, last_index) >= (self.last_term, self.last_index)\n",
         "        if last_term == self.last_term:\n            return last_index >= self.last_index\n        return last_term > self.last_term\n",
     ),
-    Edit("raft.quorum", "held[self.majority - 1]", "sorted(reached[n] for n in self._ids)[-self.majority]"),
-    Edit("raft.quorum", "sum(n in nodes for n in self._ids) >=", "len([n for n in self._ids if n in nodes]) >="),
+    Edit(
+        "raft.quorum",
+        "held[self.majority - 1]",
+        "sorted(reached[n] for n in self._ids)[-self.majority]",
+    ),
+    Edit(
+        "raft.quorum",
+        "sum(n in nodes for n in self._ids) >=",
+        "len([n for n in self._ids if n in nodes]) >=",
+    ),
 ]
 FOLLOWER = [
     Edit(
@@ -45,7 +57,9 @@ FOLLOWER = [
         "                return first + position\n        return None\n",
         "        indexes = range(first, first + overlap)\n        return next((i for i in indexes if self.term(i) != terms[i - first]), None)\n",
     ),
-    Edit("raft.log", "self.last_index += len(entries.terms)", "self.last_index = entries.last_index"),
+    Edit(
+        "raft.log", "self.last_index += len(entries.terms)", "self.last_index = entries.last_index"
+    ),
     Edit(
         "raft.replication",
         "node.commit_to(min(m.leader_commit, match_index))",
@@ -53,24 +67,57 @@ FOLLOWER = [
     ),
 ]
 LEADER = [
-    Edit("raft.core", "self.handed_index += len(committed.terms)", "self.handed_index = committed.last_index"),
+    Edit(
+        "raft.core",
+        "self.handed_index += len(committed.terms)",
+        "self.handed_index = committed.last_index",
+    ),
     Edit("raft.replication", "            _stream(node, p)\n", "            _serve(node, p)\n"),
-    Edit("raft.replication", "def _stream(", "def _serve(node, follower):\n    _stream(node, follower)\n\n\ndef _stream("),
-    Edit("raft.progress", "if self.next_index <= index:\n                self.next_index = index + 1", "self.next_index = max(self.next_index, index + 1)"),
+    Edit(
+        "raft.replication",
+        "def _stream(",
+        "def _serve(node, follower):\n    _stream(node, follower)\n\n\ndef _stream(",
+    ),
+    Edit(
+        "raft.progress",
+        "if self.next_index <= index:\n                self.next_index = index + 1",
+        "self.next_index = max(self.next_index, index + 1)",
+    ),
 ]
 PAXOS = [
-    Edit("paxos.acceptor", "max_bal is not None and message.ballot < max_bal", "not (max_bal is None or max_bal <= message.ballot)"),
-    Edit("paxos.learner", "is_quorum(voters | {message.sender})", "is_quorum({*voters, message.sender})"),
-    Edit("paxos.proposer", "max(votes).value", "sorted(votes, key=lambda vote: vote.ballot)[-1].value"),
+    Edit(
+        "paxos.acceptor",
+        "max_bal is not None and message.ballot < max_bal",
+        "not (max_bal is None or max_bal <= message.ballot)",
+    ),
+    Edit(
+        "paxos.learner",
+        "is_quorum(voters | {message.sender})",
+        "is_quorum({*voters, message.sender})",
+    ),
+    Edit(
+        "paxos.proposer",
+        "max(votes).value",
+        "sorted(votes, key=lambda vote: vote.ballot)[-1].value",
+    ),
 ]
 
 
 @pytest.mark.parametrize(
     ("edits", "calls"),
     [
-        pytest.param(ELECTIONS, ["RequestVote, not leading", "VoteReply, not leading", "advance, leading"], id="elections", marks=pytest.mark.slow),
-        pytest.param(FOLLOWER, ["AppendEntries, not leading"], id="follower", marks=pytest.mark.long),
-        pytest.param(LEADER, ["ready, leading", "AppendReply, leading"], id="leader", marks=pytest.mark.long),
+        pytest.param(
+            ELECTIONS,
+            ["RequestVote, not leading", "VoteReply, not leading", "advance, leading"],
+            id="elections",
+            marks=pytest.mark.slow,
+        ),
+        pytest.param(
+            FOLLOWER, ["AppendEntries, not leading"], id="follower", marks=pytest.mark.long
+        ),
+        pytest.param(
+            LEADER, ["ready, leading", "AppendReply, leading"], id="leader", marks=pytest.mark.long
+        ),
         pytest.param(PAXOS, [], id="paxos", marks=pytest.mark.slow),
     ],
 )
@@ -95,8 +142,16 @@ def test_a_field_needs_only_its_shape(monkeypatch):
     from model_check.symbolic.shapes import NUMBER
 
     counting = [
-        Edit("paxos.machine", "        self.config = config\n", "        self.config = config\n        self.steps = 0\n"),
-        Edit("paxos.machine", "        self._handle(message)\n", "        self.steps += 1\n        self._handle(message)\n"),
+        Edit(
+            "paxos.machine",
+            "        self.config = config\n",
+            "        self.config = config\n        self.steps = 0\n",
+        ),
+        Edit(
+            "paxos.machine",
+            "        self._handle(message)\n",
+            "        self.steps += 1\n        self._handle(message)\n",
+        ),
     ]
     with edited(*counting):
         (doubt,) = prove_calls("paxos", "acceptor, Prepare").doubts
@@ -110,7 +165,14 @@ def test_a_field_needs_only_its_shape(monkeypatch):
     ("name", "calls"),
     [
         ("paxos", ["proposer, Nack"]),
-        pytest.param("raft", [f"{m}, not leading" for m in ("RequestVote", "VoteReply", "InstallSnapshot", "AppendReply")], marks=pytest.mark.slow),
+        pytest.param(
+            "raft",
+            [
+                f"{m}, not leading"
+                for m in ("RequestVote", "VoteReply", "InstallSnapshot", "AppendReply")
+            ],
+            marks=pytest.mark.slow,
+        ),
     ],
 )
 def test_the_imported_facts_are_those_that_the_proof_of_the_spec_shows(name, calls):
@@ -122,10 +184,19 @@ def test_the_imported_facts_are_those_that_the_proof_of_the_spec_shows(name, cal
 
 
 def test_a_claim_names_only_rules_of_its_spec():
-    written = [v for module in (judge, reads, writes) for v in vars(module).values() if isinstance(v, Claim)]
+    written = [
+        v
+        for module in (judge, reads, writes)
+        for v in vars(module).values()
+        if isinstance(v, Claim)
+    ]
     claims = {
         "raft": [*of_raft.INVARIANT.clauses.values(), *judge._WAITS.values(), *written],
-        "paxos": [c for invariant in (of_paxos.ACCEPTOR, of_paxos.PROPOSER, of_paxos.LEARNER) for c in invariant.clauses.values()],
+        "paxos": [
+            c
+            for invariant in (of_paxos.ACCEPTOR, of_paxos.PROPOSER, of_paxos.LEARNER)
+            for c in invariant.clauses.values()
+        ],
     }
     for name, found in claims.items():
         assert {claim.rule for claim in found} - {""} <= set(subject_of(name, 3).rules)
@@ -134,13 +205,17 @@ def test_a_claim_names_only_rules_of_its_spec():
 def _ionian(folder, *words):
     environment = os.environ | {"PYTHONPATH": f"{folder}{os.pathsep}{ROOT}"}
     command = [sys.executable, "-m", "ionian", *words]
-    return subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
+    return subprocess.run(
+        command, cwd=folder, env=environment, capture_output=True, text=True, check=False
+    )
 
 
 def _copy_with(folder, *edits):
     for package in ("impl", "conformance"):
         if not (folder / package).exists():
-            shutil.copytree(ROOT / package, folder / package, ignore=shutil.ignore_patterns("__pycache__"))
+            shutil.copytree(
+                ROOT / package, folder / package, ignore=shutil.ignore_patterns("__pycache__")
+            )
     for file, old, new in edits:
         assert old in (folder / file).read_text()
         (folder / file).write_text((folder / file).read_text().replace(old, new))
@@ -148,12 +223,22 @@ def _copy_with(folder, *edits):
 
 @pytest.mark.long
 def test_the_manual_adds_a_field(tmp_path):
-    (clause,) = re.findall(r"```python\n(.*?)```", (ROOT / "proofs/code.md").read_text(), flags=re.DOTALL)
+    (clause,) = re.findall(
+        r"```python\n(.*?)```", (ROOT / "proofs/code.md").read_text(), flags=re.DOTALL
+    )
     won = "    node.take_role(LEADER, node.id)\n"
     _copy_with(
         tmp_path,
-        ("impl/raft/state.py", '        "followers",\n', '        "followers",\n        "elections_won",\n'),
-        ("impl/raft/state.py", "        self.ignored_messages = 0\n", "        self.ignored_messages = self.elections_won = 0\n"),
+        (
+            "impl/raft/state.py",
+            '        "followers",\n',
+            '        "followers",\n        "elections_won",\n',
+        ),
+        (
+            "impl/raft/state.py",
+            "        self.ignored_messages = 0\n",
+            "        self.ignored_messages = self.elections_won = 0\n",
+        ),
         ("impl/raft/election.py", won, won + "    node.elections_won += 1\n"),
     )
     ended = _ionian(tmp_path, "prove", "impl", "raft", "--nodes", "1")
@@ -161,18 +246,31 @@ def test_the_manual_adds_a_field(tmp_path):
     assert re.match(r"impl/raft/state.py:\d+: Raft has the field `elections_won`", ended.stdout)
     _copy_with(
         tmp_path,
-        ("conformance/raft/proof/fields.py", '"timeout": NUMBER,', '"timeout": NUMBER, "elections_won": NUMBER,'),
-        ("conformance/raft/proof/invariant.py", "BUILT = (", textwrap.dedent(clause) + "\n\nBUILT = ("),
+        (
+            "conformance/raft/proof/fields.py",
+            '"timeout": NUMBER,',
+            '"timeout": NUMBER, "elections_won": NUMBER,',
+        ),
+        (
+            "conformance/raft/proof/invariant.py",
+            "BUILT = (",
+            textwrap.dedent(clause) + "\n\nBUILT = (",
+        ),
     )
     assert _ionian(tmp_path, "prove", "impl", "raft", "--nodes", "1").returncode == 0
 
 
 @pytest.mark.slow
 def test_a_renamed_class_leaves_the_proof_open_and_the_runs_right(tmp_path):
-    _copy_with(tmp_path, *[(f"impl/raft/{file}.py", "Flow", "Mode") for file in ("progress", "replication")])
+    _copy_with(
+        tmp_path,
+        *[(f"impl/raft/{file}.py", "Flow", "Mode") for file in ("progress", "replication")],
+    )
     ended = _ionian(tmp_path, "prove", "impl", "raft", "--jobs", "1")
     assert ended.returncode == 3
-    assert re.match(r"conformance/raft/proof/\w+.py:\d+: the proof raises ImportError", ended.stdout)
+    assert re.match(
+        r"conformance/raft/proof/\w+.py:\d+: the proof raises ImportError", ended.stdout
+    )
     ended = _ionian(tmp_path, "refine", "impl", "raft", "--seed", "3")
     assert ended.returncode == 0
     assert "cannot import name 'Flow'" in " ".join(ended.stdout.split())

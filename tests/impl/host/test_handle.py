@@ -5,7 +5,16 @@ from random import Random
 import pytest
 
 from impl.host import HostDown, MemoryDisk, RaftHost
-from impl.host.events import BeginWrite, Compact, Crash, FinishWrite, Propose, ProposeBatch, Resume, Tick
+from impl.host.events import (
+    BeginWrite,
+    Compact,
+    Crash,
+    FinishWrite,
+    Propose,
+    ProposeBatch,
+    Resume,
+    Tick,
+)
 from impl.raft import Config, MemoryStorage, NotLeader
 from tests.impl.host.hosts import Hosts
 

@@ -29,7 +29,9 @@ def settle(cluster, without=()):
 
 
 def elected():
-    cluster = {n: MultiPaxosHost(multi_paxos.Config(n, IDS), random.Random(n).randrange) for n in IDS}
+    cluster = {
+        n: MultiPaxosHost(multi_paxos.Config(n, IDS), random.Random(n).randrange) for n in IDS
+    }
     while cluster[1].node.role is not Role.LEADER:
         cluster[1].tick()
         settle(cluster)
@@ -81,7 +83,10 @@ def test_multi_paxos_tears_a_write_between_votes():
     cluster[1].propose(b"b")
     cluster[1].begin_write()
     ballot = Ballot(1, 1)
-    assert [piece.votes for piece in cluster[1].disk.pieces()] == [[Run(ballot, 1, [b"a"])], [Run(ballot, 2, [b"b"])]]
+    assert [piece.votes for piece in cluster[1].disk.pieces()] == [
+        [Run(ballot, 1, [b"a"])],
+        [Run(ballot, 2, [b"b"])],
+    ]
     assert cluster[1].must_sync()
     cluster[1].crash(1)
     with pytest.raises(HostDown):
@@ -115,7 +120,12 @@ def test_multi_paxos_applies_its_log_again_after_a_crash():
 
 
 def decree():
-    return {n: PaxosHost(paxos.Config(n, IDS, IDS, IDS), random.Random(n).randrange, partial(Sessions, REGISTER)) for n in IDS}
+    return {
+        n: PaxosHost(
+            paxos.Config(n, IDS, IDS, IDS), random.Random(n).randrange, partial(Sessions, REGISTER)
+        )
+        for n in IDS
+    }
 
 
 def cas(client, value, sequence=1):
@@ -127,7 +137,11 @@ def test_paxos_answers_every_client_by_what_is_chosen():
     cluster[1].propose(cas(1, 10))
     cluster[1].propose(cas(2, 20))
     settle(cluster)
-    assert [reply for _, reply in cluster[1].completed] == [Reply(1, 1, True), Reply(1, 1, True), Reply(2, 1, False)]
+    assert [reply for _, reply in cluster[1].completed] == [
+        Reply(1, 1, True),
+        Reply(1, 1, True),
+        Reply(2, 1, False),
+    ]
     cluster[3].propose(cas(3, 30))
     assert cluster[3].completed[-1][1] == Reply(3, 1, False)
 

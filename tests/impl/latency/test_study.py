@@ -70,7 +70,9 @@ def test_fsyncs_and_clients_add_what_they_add() -> None:
 @pytest.mark.parametrize("name", shipped())
 @pytest.mark.parametrize("fsync", [0, 2 * MS + 1])
 def test_without_jitter_the_closed_form_is_measured(name: str, nodes: int, fsync: int) -> None:
-    found = run_study(find_topology(name).without_jitter(), nodes, Settings(fsync, operations=3, crashes=1))
+    found = run_study(
+        find_topology(name).without_jitter(), nodes, Settings(fsync, operations=3, crashes=1)
+    )
     regions = len(found.homes)
     assert len(found.figures) == 4 * regions**2 + 2 * regions
     for figure in found.figures:
@@ -83,21 +85,35 @@ def deployments(draw: st.DrawFn) -> Deployment:
     times = st.one_of(st.integers(0, 5), st.integers(0, 300 * MS))
     cells = {(i, j): draw(times) for i in range(size) for j in range(i + 1)}
     rows = [tuple(cells[max(i, j), min(i, j)] for j in range(size)) for i in range(size)]
-    return Deployment(topology(*rows), tuple(draw(st.lists(st.integers(0, size - 1), min_size=3, max_size=7))))
+    return Deployment(
+        topology(*rows), tuple(draw(st.lists(st.integers(0, size - 1), min_size=3, max_size=7)))
+    )
 
 
-@given(deployments(), st.sampled_from(METHODS), st.integers(0, 6), st.integers(0, 6), st.sampled_from([0, 1, 700, 20 * MS]))
+@given(
+    deployments(),
+    st.sampled_from(METHODS),
+    st.integers(0, 6),
+    st.integers(0, 6),
+    st.sampled_from([0, 1, 700, 20 * MS]),
+)
 @settings(max_examples=150)
-def test_the_closed_form_holds_for_any_topology(deployment: Deployment, method: Method, leader: int, client: int, fsync: int) -> None:
+def test_the_closed_form_holds_for_any_topology(
+    deployment: Deployment, method: Method, leader: int, client: int, fsync: int
+) -> None:
     leader, client = leader % len(deployment.places), client % len(deployment.places)
-    assert set(measure(deployment, method, leader, client, fsync, 3, seed=0)) == {method.minimum(deployment, leader, client, fsync)}
+    assert set(measure(deployment, method, leader, client, fsync, 3, seed=0)) == {
+        method.minimum(deployment, leader, client, fsync)
+    }
 
 
 @pytest.mark.parametrize("method", METHODS, ids=lambda m: m.name)
 def test_heartbeats_do_not_enter(method: Method) -> None:
     """So many operations that the leader's clock ticks between them and during them."""
     deployment = Deployment.of(find_topology("three-continents").without_jitter(), 3)
-    assert set(measure(deployment, method, 1, 2, 0, 100, seed=0)) == {method.minimum(deployment, 1, 2, 0)}
+    assert set(measure(deployment, method, 1, 2, 0, 100, seed=0)) == {
+        method.minimum(deployment, 1, 2, 0)
+    }
 
 
 @pytest.mark.parametrize("method", METHODS, ids=lambda m: m.name)
@@ -114,7 +130,15 @@ def test_with_jitter_times_vary_and_none_is_below_the_closed_form(method: Method
 
 def test_the_mean_delay_is_what_the_topology_says() -> None:
     """A read by a quorum of three: the lesser of two sums of two exponential times; its mean is 5/8 of a sum's."""
-    times = measure(Deployment.of(topology((1000,), jitter=400), 3), BY_NAME["quorum-read"], 0, 0, 0, 4000, seed=0)
+    times = measure(
+        Deployment.of(topology((1000,), jitter=400), 3),
+        BY_NAME["quorum-read"],
+        0,
+        0,
+        0,
+        4000,
+        seed=0,
+    )
     assert sum(times) / len(times) == pytest.approx(1000 + 400 * 5 / 8, rel=0.01)
 
 
@@ -128,8 +152,12 @@ def testpercentiles_are_times_that_were_measured() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("name", "timeout"), [("three-zones", 1000), ("three-zones", 300), ("three-continents", 2000)])
-def test_an_outage_lasts_one_to_two_election_timeouts_and_the_election(name: str, timeout: int) -> None:
+@pytest.mark.parametrize(
+    ("name", "timeout"), [("three-zones", 1000), ("three-zones", 300), ("three-continents", 2000)]
+)
+def test_an_outage_lasts_one_to_two_election_timeouts_and_the_election(
+    name: str, timeout: int
+) -> None:
     """A follower counts whole ticks of a tenth of the timeout, so it may stand a tick early. Two that stand at once need a second election."""
     deployment = Deployment.of(find_topology(name), 3)
     outages = sorted(outage(deployment, MS, timeout * MS, seed) for seed in range(15))
@@ -140,12 +168,16 @@ def test_an_outage_lasts_one_to_two_election_timeouts_and_the_election(name: str
 
 
 def test_the_election_timeout_leaves_time_for_ten_round_trips() -> None:
-    zones, continents = (Deployment.of(find_topology(name), 3) for name in ("three-zones", "three-continents"))
+    zones, continents = (
+        Deployment.of(find_topology(name), 3) for name in ("three-zones", "three-continents")
+    )
     assert election_timeout(zones, MS) == 1000 * MS, "etcd's default"
     assert election_timeout(continents, MS) == 2000 * MS
     assert election_timeout(zones, 500 * MS) == 5000 * MS, "a slow disk answers late, too"
     assert election_timeout(continents, MS, wanted=402 * MS) == 402 * MS
-    with pytest.raises(LatencyError, match="401 ms is too short for three-continents; choose at least 402 ms"):
+    with pytest.raises(
+        LatencyError, match="401 ms is too short for three-continents; choose at least 402 ms"
+    ):
         election_timeout(continents, MS, wanted=401 * MS)
 
 
@@ -180,7 +212,9 @@ def sync_what_need_not_be(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(RaftHost, "must_sync", lambda self: True)
 
 
-@pytest.mark.parametrize("mistake", [send_after_the_write, wait_for_one_more, sync_what_need_not_be])
+@pytest.mark.parametrize(
+    "mistake", [send_after_the_write, wait_for_one_more, sync_what_need_not_be]
+)
 def test_a_mistake_is_measured(mistake: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     deployment, method = Deployment.of(WORLD, 3), BY_NAME["raft"]
     assert measure(deployment, method, 0, 0, 9, 1, seed=0) == [79]
@@ -197,7 +231,9 @@ def test_fsyncs_are_counted_as_they_enter(monkeypatch: pytest.MonkeyPatch) -> No
     assert count() == 2
 
 
-def test_voters_that_never_answer_show_as_an_outage_without_end(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_voters_that_never_answer_show_as_an_outage_without_end(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     deployment = Deployment.of(find_topology("three-zones"), 3)
     monkeypatch.setattr(election, "count_vote", lambda *_, **__: None)
     with pytest.raises(LatencyError, match="no leader lasts with 1000 ms"):

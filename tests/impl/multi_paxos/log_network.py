@@ -9,7 +9,17 @@ from __future__ import annotations
 import contextlib
 import random
 
-from impl.multi_paxos import NOOP, Ballot, Config, MemoryStorage, Message, Node, ProposalRefused, Ready, Role
+from impl.multi_paxos import (
+    NOOP,
+    Ballot,
+    Config,
+    MemoryStorage,
+    Message,
+    Node,
+    ProposalRefused,
+    Ready,
+    Role,
+)
 
 
 class Unsafe(AssertionError):
@@ -48,7 +58,9 @@ class Network:
         self.cut_off: int | None = None
         members = tuple(range(1, size + 1))
         settings = {"election_ticks": 6, "heartbeat_ticks": 2, "max_batch_bytes": 30} | settings
-        self.hosts = {m: Host(Config(m, members, **settings), random.Random(seed * 100 + m)) for m in members}
+        self.hosts = {
+            m: Host(Config(m, members, **settings), random.Random(seed * 100 + m)) for m in members
+        }
         self.flying: list[Message] = []
         self.votes: dict[tuple[int, Ballot, bytes], set[int]] = {}
         self.chosen: dict[int, bytes] = {}
@@ -82,7 +94,9 @@ class Network:
 
     def propose(self, host: Host) -> None:
         """One to three commands, no two alike."""
-        commands = [b"command %d" % (len(self.proposed) + i) for i in range(self.chance.randrange(1, 4))]
+        commands = [
+            b"command %d" % (len(self.proposed) + i) for i in range(self.chance.randrange(1, 4))
+        ]
         with contextlib.suppress(ProposalRefused):
             self.propose_at(host.config.id, commands)
 
@@ -102,7 +116,9 @@ class Network:
         place = self.chance.randrange(len(self.flying))
         fate = self.chance.random() if self.trouble else 1
         message = self.flying[place] if 0.1 < fate < 0.2 else self.flying.pop(place)
-        if fate > 0.1 and (not self.trouble or self.cut_off not in (message.sender, message.receiver)):
+        if fate > 0.1 and (
+            not self.trouble or self.cut_off not in (message.sender, message.receiver)
+        ):
             self.hosts[message.receiver].node.step(message)
 
     def work(self, host: Host) -> None:
@@ -122,13 +138,17 @@ class Network:
         self.flying += ready.messages_after_write
         if ready.committed is not None:
             if ready.committed.first_slot != len(host.applied) + 1:
-                raise Unsafe(f"node {host.config.id} applies slot {ready.committed.first_slot} after {len(host.applied)}")
+                raise Unsafe(
+                    f"node {host.config.id} applies slot {ready.committed.first_slot} after {len(host.applied)}"
+                )
             host.applied += ready.committed.commands
             self.compare(host, ready.committed.first_slot)
         for read in ready.read_states:
             self.answered += 1
             if read.read_index < self.reads[read.context]:
-                raise Unsafe(f"{read.context!r} may be answered from slot {read.read_index}; {self.reads[read.context]} was chosen before")
+                raise Unsafe(
+                    f"{read.context!r} may be answered from slot {read.read_index}; {self.reads[read.context]} was chosen before"
+                )
         host.node.advance()
 
     def count(self, host: Host, written: Ready) -> None:
@@ -137,8 +157,13 @@ class Network:
             for slot, command in enumerate(run.commands, run.first_slot):
                 voters = self.votes.setdefault((slot, run.ballot, command), set())
                 voters.add(host.config.id)
-                if 2 * len(voters) > len(self.hosts) and self.chosen.setdefault(slot, command) != command:
-                    raise Unsafe(f"agreement: {self.chosen[slot]!r} and {command!r} are chosen in slot {slot}")
+                if (
+                    2 * len(voters) > len(self.hosts)
+                    and self.chosen.setdefault(slot, command) != command
+                ):
+                    raise Unsafe(
+                        f"agreement: {self.chosen[slot]!r} and {command!r} are chosen in slot {slot}"
+                    )
                 if command not in self.proposed:
                     raise Unsafe(f"validity: nobody proposed {command!r}")
 
@@ -146,7 +171,9 @@ class Network:
         """What is applied is what is chosen."""
         for slot in range(first_slot, len(host.applied) + 1):
             if self.chosen.get(slot) != host.applied[slot - 1]:
-                raise Unsafe(f"node {host.config.id} applies {host.applied[slot - 1]!r} in slot {slot}, where {self.chosen.get(slot)!r} is chosen")
+                raise Unsafe(
+                    f"node {host.config.id} applies {host.applied[slot - 1]!r} in slot {slot}, where {self.chosen.get(slot)!r} is chosen"
+                )
 
     def heal(self) -> None:
         """No more trouble and no new clients: everybody applies the same log, and one more command."""
@@ -159,7 +186,10 @@ class Network:
             if len(leaders) == 1 and last not in leaders[0].applied:
                 with contextlib.suppress(ProposalRefused):
                     self.propose_at(leaders[0].config.id, [last])
-            if all(last in h.applied for h in self.hosts.values()) and len({len(h.applied) for h in self.hosts.values()}) == 1:
+            if (
+                all(last in h.applied for h in self.hosts.values())
+                and len({len(h.applied) for h in self.hosts.values()}) == 1
+            ):
                 return
         raise Unsafe("no progress although the network is well")
 

@@ -21,7 +21,9 @@ MEMBERS = (1, 2, 3)
 FIRST, SECOND = Ballot(1, 1), Ballot(2, 2)
 
 
-def node(id_: int = 3, storage: MemoryStorage | None = None, applied: int = 0, **settings: Any) -> Node:
+def node(
+    id_: int = 3, storage: MemoryStorage | None = None, applied: int = 0, **settings: Any
+) -> Node:
     return Node(Config(id_, MEMBERS, **settings), random.Random(0).randrange, storage, applied)
 
 

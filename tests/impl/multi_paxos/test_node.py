@@ -40,7 +40,17 @@ from impl.multi_paxos import (
 from impl.multi_paxos.messages import _RULES, _consistency, _is_plain
 from impl.paxos import checks
 from tests.impl.multi_paxos.log_network import pieces, settle, well
-from tests.impl.multi_paxos.nodes import FIRST, MEMBERS, SECOND, candidate, done, kinds, leader, node, stored
+from tests.impl.multi_paxos.nodes import (
+    FIRST,
+    MEMBERS,
+    SECOND,
+    candidate,
+    done,
+    kinds,
+    leader,
+    node,
+    stored,
+)
 from tests.impl.pictures import picture
 
 # --- The stable leader
@@ -64,10 +74,17 @@ def test_proposals_between_two_readies_travel_together_within_the_limit_of_bytes
     n = leader(max_batch_bytes=4)
     assert [n.propose(c) for c in (b"aa", b"bb", b"c", b"too long", b"d")] == [1, 2, 3, 4, 5]
     runs = done(n).votes
-    assert runs == [Run(FIRST, 1, [b"aa", b"bb"]), Run(FIRST, 3, [b"c"]), Run(FIRST, 4, [b"too long"]), Run(FIRST, 5, [b"d"])]
+    assert runs == [
+        Run(FIRST, 1, [b"aa", b"bb"]),
+        Run(FIRST, 3, [b"c"]),
+        Run(FIRST, 4, [b"too long"]),
+        Run(FIRST, 5, [b"d"]),
+    ]
 
 
-def test_slots_are_proposed_without_waiting_and_chosen_in_any_order_but_committed_in_theirs() -> None:
+def test_slots_are_proposed_without_waiting_and_chosen_in_any_order_but_committed_in_theirs() -> (
+    None
+):
     n = leader()
     for command in (b"a", b"b"):
         n.propose(command)
@@ -223,11 +240,17 @@ def test_duty_1_any_beginning_of_the_writes_is_a_state_to_restart_from() -> None
     ("disk", "applied", "message"),
     [
         (stored(FIRST, Run(SECOND, 1, [b"a"])), 0, "is above the highest ballot taken part in"),
-        (stored(FIRST, Run(FIRST, 2, [b"b"]), commit_index=2), 0, "not every slot up to commit_index, 2, has a vote"),
+        (
+            stored(FIRST, Run(FIRST, 2, [b"b"]), commit_index=2),
+            0,
+            "not every slot up to commit_index, 2, has a vote",
+        ),
         (stored(FIRST, Run(FIRST, 1, [b"a"]), commit_index=1), 2, r"applied: 2 is not in 0..1"),
     ],
 )
-def test_duty_1_other_orders_leave_states_that_are_refused(disk: MemoryStorage, applied: int, message: str) -> None:
+def test_duty_1_other_orders_leave_states_that_are_refused(
+    disk: MemoryStorage, applied: int, message: str
+) -> None:
     with pytest.raises(ConfigError, match=message):
         node(3, disk, applied)
 
@@ -236,14 +259,26 @@ def test_duty_2_promises_votes_and_requests_for_promises_wait_for_the_write() ->
     n = node(3)
     n.step(Prepare(FIRST, 1, 3, 1))
     ready = done(n)
-    assert (ready.max_bal, ready.messages, kinds(ready.messages_after_write)) == (FIRST, [], ["Promise"])
+    assert (ready.max_bal, ready.messages, kinds(ready.messages_after_write)) == (
+        FIRST,
+        [],
+        ["Promise"],
+    )
     n.step(Accept(FIRST, 1, 3, 1, [b"a"], 0))
     ready = done(n)
-    assert (ready.votes, ready.messages, kinds(ready.messages_after_write)) == ([Run(FIRST, 1, [b"a"])], [], ["Accepted"])
+    assert (ready.votes, ready.messages, kinds(ready.messages_after_write)) == (
+        [Run(FIRST, 1, [b"a"])],
+        [],
+        ["Accepted"],
+    )
     while n.role is not Role.CANDIDATE:
         n.tick()
     ready = done(n)
-    assert (ready.max_bal, ready.messages, kinds(ready.messages_after_write)) == (Ballot(2, 3), [], ["Prepare"] * 2)
+    assert (ready.max_bal, ready.messages, kinds(ready.messages_after_write)) == (
+        Ballot(2, 3),
+        [],
+        ["Prepare"] * 2,
+    )
 
 
 def test_duty_3_a_leaders_proposals_may_overtake_its_write_but_its_own_vote_may_not() -> None:
@@ -252,7 +287,9 @@ def test_duty_3_a_leaders_proposals_may_overtake_its_write_but_its_own_vote_may_
     assert n.role is Role.LEADER, "its own promise is written, and alone a quorum"
     n.propose(b"a")
     ready = n.ready()
-    assert [m for m in ready.messages if isinstance(m, Accept)] == [Accept(FIRST, 1, peer, 1, [b"a"], 0) for peer in (2, 3)]
+    assert [m for m in ready.messages if isinstance(m, Accept)] == [
+        Accept(FIRST, 1, peer, 1, [b"a"], 0) for peer in (2, 3)
+    ]
     assert (ready.messages_after_write, ready.committed, n.commit_index) == ([], None, 0)
     n.advance()
     assert done(n).committed == Commands(1, [b"a"])
@@ -391,7 +428,9 @@ def test_commands_are_bytes_and_not_empty(commands: Any) -> None:
         ({"quorums": lambda present: False}, "are no quorum"),
     ],
 )
-def test_a_configuration_that_cannot_work_is_refused(settings: dict[str, Any], message: str) -> None:
+def test_a_configuration_that_cannot_work_is_refused(
+    settings: dict[str, Any], message: str
+) -> None:
     with pytest.raises(ConfigError, match=message):
         Config(**{"id": 1, "members": MEMBERS} | settings)
 
@@ -402,7 +441,15 @@ numbers = st.one_of(st.integers(-1, 6), st.integers(), st.none())
 messages = st.one_of(
     st.builds(Prepare, ballots, numbers, st.just(3), numbers),
     st.builds(Promise, ballots, numbers, st.just(3), numbers, votes),
-    st.builds(Accept, ballots, numbers, st.just(3), numbers, st.lists(st.binary(max_size=2), max_size=3), numbers),
+    st.builds(
+        Accept,
+        ballots,
+        numbers,
+        st.just(3),
+        numbers,
+        st.lists(st.binary(max_size=2), max_size=3),
+        numbers,
+    ),
     st.builds(Accepted, ballots, numbers, st.just(3), numbers, numbers, numbers),
     st.builds(Nack, ballots, numbers, st.just(3), ballots),
     st.builds(Commit, ballots, numbers, st.just(3), numbers),
@@ -414,7 +461,9 @@ messages = st.one_of(
 
 
 @given(st.lists(messages, max_size=15), st.booleans())
-def test_whatever_arrives_is_taken_or_refused_with_a_message_error(arriving: list[Any], stands: bool) -> None:
+def test_whatever_arrives_is_taken_or_refused_with_a_message_error(
+    arriving: list[Any], stands: bool
+) -> None:
     n = node(3)
     if stands:
         candidate(n)
@@ -431,7 +480,9 @@ def test_whatever_arrives_is_taken_or_refused_with_a_message_error(arriving: lis
 
 
 @given(messages)
-def test_the_quick_check_of_common_messages_accepts_nothing_that_the_rules_refuse(message: Any) -> None:
+def test_the_quick_check_of_common_messages_accepts_nothing_that_the_rules_refuse(
+    message: Any,
+) -> None:
     if _is_plain(message):
         checks.check(message, _RULES)
         assert _consistency(message) is None
@@ -441,10 +492,19 @@ def test_the_quick_check_of_common_messages_accepts_nothing_that_the_rules_refus
 
 
 @given(
-    st.lists(st.tuples(st.integers(1, 3), st.integers(1, 12), st.lists(st.binary(min_size=1, max_size=1), min_size=1, max_size=4)), max_size=8),
+    st.lists(
+        st.tuples(
+            st.integers(1, 3),
+            st.integers(1, 12),
+            st.lists(st.binary(min_size=1, max_size=1), min_size=1, max_size=4),
+        ),
+        max_size=8,
+    ),
     st.integers(0, 16),
 )
-def test_a_log_is_a_map_from_slots_to_votes(runs: list[tuple[int, int, list[bytes]]], limit: int) -> None:
+def test_a_log_is_a_map_from_slots_to_votes(
+    runs: list[tuple[int, int, list[bytes]]], limit: int
+) -> None:
     log, model = Log(), dict[int, tuple[Ballot, bytes]]()
     for round_, first, commands in runs:
         log.vote(Run(Ballot(round_, 1), first, commands))

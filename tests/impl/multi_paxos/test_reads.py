@@ -49,7 +49,9 @@ def test_a_read_waits_for_a_quorum_and_for_the_highest_slot_that_it_tells_of() -
     assert not n.has_ready()
 
 
-def test_a_read_does_not_wait_for_a_client_to_fill_a_slot_that_the_leader_has_not_heard_of() -> None:
+def test_a_read_does_not_wait_for_a_client_to_fill_a_slot_that_the_leader_has_not_heard_of() -> (
+    None
+):
     network = well()
     hosts = network.hosts
     network.propose_at(1, [b"x"])

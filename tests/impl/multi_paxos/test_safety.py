@@ -14,7 +14,17 @@ from hypothesis import strategies as st
 sys.path.insert(0, str(Path(__file__).parent))
 from log_network import Network, Unsafe
 
-from impl.multi_paxos import Accept, ConfigError, MessageError, Node, Prepare, ReadState, Run, VotedUpTo, WhatWasVoted
+from impl.multi_paxos import (
+    Accept,
+    ConfigError,
+    MessageError,
+    Node,
+    Prepare,
+    ReadState,
+    Run,
+    VotedUpTo,
+    WhatWasVoted,
+)
 from impl.multi_paxos import config as multi_config
 from impl.multi_paxos.leadership import Candidacy, Leadership
 from impl.multi_paxos.log import Log
@@ -131,14 +141,21 @@ def propose_nothing_again(patch: Patch) -> None:
 
 def one_vote_suffices(patch: Patch) -> None:
     """One member fewer than a majority is a quorum."""
-    patch.setattr(multi_config, "majority", lambda members: lambda present: 2 * len(present) > len(members) - 2)
+    patch.setattr(
+        multi_config,
+        "majority",
+        lambda members: lambda present: 2 * len(present) > len(members) - 2,
+    )
 
 
 def commit_votes_of_any_ballot(patch: Patch) -> None:
     """A follower takes what it voted for in an older ballot for what the leader says is chosen."""
 
     def commit(self: Log, ballot: Ballot, limit: int) -> None:
-        while self.commit_index < min(limit, self.last_slot) and self._ballots[self.commit_index] is not None:
+        while (
+            self.commit_index < min(limit, self.last_slot)
+            and self._ballots[self.commit_index] is not None
+        ):
             self.commit_index += 1
 
     patch.setattr(Log, "commit_voted_in", commit)
@@ -179,7 +196,13 @@ def report_too_few_slots(patch: Patch) -> None:
 def shift_a_run(patch: Patch) -> None:
     """A follower stores a run one slot too late where its log is empty."""
     real: Callable[[Log, Run], None] = Log.vote
-    patch.setattr(Log, "vote", lambda self, run: real(self, run._replace(first_slot=run.first_slot + (self.last_slot == 0))))
+    patch.setattr(
+        Log,
+        "vote",
+        lambda self, run: real(
+            self, run._replace(first_slot=run.first_slot + (self.last_slot == 0))
+        ),
+    )
 
 
 def read_what_one_node_has_voted_for(patch: Patch) -> None:

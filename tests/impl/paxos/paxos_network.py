@@ -9,7 +9,19 @@ from __future__ import annotations
 import random
 from dataclasses import dataclass, field
 
-from impl.paxos import Accepted, Acceptor, AcceptorState, Ballot, Config, Learner, Message, Prepare, Promise, Proposer, ProposerState
+from impl.paxos import (
+    Accepted,
+    Acceptor,
+    AcceptorState,
+    Ballot,
+    Config,
+    Learner,
+    Message,
+    Prepare,
+    Promise,
+    Proposer,
+    ProposerState,
+)
 
 
 class Unsafe(AssertionError):
@@ -64,7 +76,13 @@ class Network:
         self.random = random.Random(seed)
         self.trouble = trouble
         nodes = tuple(range(1, size + 1))
-        self.hosts = {n: Host(Config(n, nodes, nodes, nodes, retry_ticks=3, backoff_ticks=4), random.Random(seed * 100 + n)) for n in nodes}
+        self.hosts = {
+            n: Host(
+                Config(n, nodes, nodes, nodes, retry_ticks=3, backoff_ticks=4),
+                random.Random(seed * 100 + n),
+            )
+            for n in nodes
+        }
         self.flying: list[Message] = []
         self.votes: dict[tuple[Ballot, bytes], set[int]] = {}
         self.proposed: set[bytes] = set()

@@ -71,7 +71,10 @@ def test_an_acceptor_promises_and_reports_its_highest_vote() -> None:
 def test_an_acceptor_votes_unless_it_has_promised_a_higher_ballot() -> None:
     acceptor = Acceptor(config(3))
     acceptor.step(Accept(LOW, 2, 3, b"x"))
-    assert taken(acceptor) == (AcceptorState(LOW, Proposal(LOW, b"x")), [Accepted(LOW, 3, n, b"x") for n in NODES])
+    assert taken(acceptor) == (
+        AcceptorState(LOW, Proposal(LOW, b"x")),
+        [Accepted(LOW, 3, n, b"x") for n in NODES],
+    )
     acceptor.step(prepare(2, 1, 3))
     taken(acceptor)
     acceptor.step(Accept(LOW, 2, 3, b"x"))
@@ -257,7 +260,11 @@ def test_duty_3_a_restarted_acceptor_keeps_its_promise() -> None:
 def test_messages_of_unknown_senders_are_ignored_and_counted() -> None:
     acceptor = Acceptor(config(3))
     acceptor.step(prepare(1, 9, 3))
-    assert (acceptor.ignored_messages, acceptor.has_ready(), acceptor.state) == (1, False, AcceptorState())
+    assert (acceptor.ignored_messages, acceptor.has_ready(), acceptor.state) == (
+        1,
+        False,
+        AcceptorState(),
+    )
 
 
 @pytest.mark.parametrize(
@@ -288,11 +295,23 @@ def test_a_promise_reports_only_votes_below_its_ballot() -> None:
         proposer().step(promise(2, Ballot(1, 1), Proposal(Ballot(1, 1), b"x")))
 
 
-anything = st.one_of(st.none(), st.integers(), st.binary(), st.text(), st.builds(Ballot, st.integers(), st.integers()))
+anything = st.one_of(
+    st.none(),
+    st.integers(),
+    st.binary(),
+    st.text(),
+    st.builds(Ballot, st.integers(), st.integers()),
+)
 
 
-@given(kind=st.sampled_from([Prepare, Promise, Accept, Accepted, Nack]), fields=st.lists(anything, min_size=4, max_size=4), takes=st.booleans())
-def test_whatever_arrives_is_taken_or_refused_with_a_message_error(kind: Any, fields: list[Any], takes: bool) -> None:
+@given(
+    kind=st.sampled_from([Prepare, Promise, Accept, Accepted, Nack]),
+    fields=st.lists(anything, min_size=4, max_size=4),
+    takes=st.booleans(),
+)
+def test_whatever_arrives_is_taken_or_refused_with_a_message_error(
+    kind: Any, fields: list[Any], takes: bool
+) -> None:
     machine: Any = Acceptor(config(3)) if takes else proposer()
     message, before = kind(*fields[: len(kind.__dataclass_fields__)]), picture(machine)
     try:
@@ -325,7 +344,12 @@ def test_a_configuration_that_cannot_work_is_refused(fields: dict[str, Any], mes
 
 
 def test_quorum_systems() -> None:
-    assert [majority(NODES)(frozenset(range(1, n + 1))) for n in range(4)] == [False, False, True, True]
+    assert [majority(NODES)(frozenset(range(1, n + 1))) for n in range(4)] == [
+        False,
+        False,
+        True,
+        True,
+    ]
     assert not majority(NODES)({1, 8, 9})
     assert weighted({1: 3, 2: 1, 3: 1})({1})
     assert not weighted({1: 3, 2: 1, 3: 1})({2, 3})

@@ -13,7 +13,18 @@ from hypothesis import strategies as st
 sys.path.insert(0, str(Path(__file__).parent))
 from paxos_network import Network, Unsafe
 
-from impl.paxos import Acceptor, AcceptorState, Learner, MessageError, Phase, Proposal, Proposer, ProposerState, explicit, weighted
+from impl.paxos import (
+    Acceptor,
+    AcceptorState,
+    Learner,
+    MessageError,
+    Phase,
+    Proposal,
+    Proposer,
+    ProposerState,
+    explicit,
+    weighted,
+)
 from impl.paxos import config as paxos_config
 from impl.paxos.messages import Accept, Accepted, Message, Prepare
 
@@ -72,7 +83,11 @@ def forget_votes(patch: Patch) -> None:
 def forget_rounds(patch: Patch) -> None:
     """A proposer that comes back uses its first ballot again."""
     real = Proposer.__init__
-    patch.setattr(Proposer, "__init__", lambda self, config, random, state=None: real(self, config, random, ProposerState()))
+    patch.setattr(
+        Proposer,
+        "__init__",
+        lambda self, config, random, state=None: real(self, config, random, ProposerState()),
+    )
 
 
 def vote_below_the_promise(patch: Patch) -> None:
@@ -112,7 +127,11 @@ def adopt_no_vote(patch: Patch) -> None:
 
 def half_a_quorum(patch: Patch) -> None:
     """One acceptor fewer than a majority suffices."""
-    patch.setattr(paxos_config, "majority", lambda acceptors: lambda present: 2 * len(present) > len(acceptors) - 2)
+    patch.setattr(
+        paxos_config,
+        "majority",
+        lambda acceptors: lambda present: 2 * len(present) > len(acceptors) - 2,
+    )
 
 
 def count_votes_across_ballots(patch: Patch) -> None:
@@ -165,13 +184,19 @@ def test_a_mistake_is_found(mutant: Callable[[Patch], None], monkeypatch: Patch)
         many_runs()
 
 
-@pytest.mark.parametrize("quorums", [weighted({1: 3, 2: 1, 3: 1}), explicit([1, 2], [2, 3])], ids=["weighted", "explicit"])
+@pytest.mark.parametrize(
+    "quorums",
+    [weighted({1: 3, 2: 1, 3: 1}), explicit([1, 2], [2, 3])],
+    ids=["weighted", "explicit"],
+)
 def test_any_quorum_system_will_do(quorums: Callable[..., bool]) -> None:
     for seed in range(20):
         network = Network(seed)
         for host in network.hosts.values():
             c = host.config
-            host.config = paxos_config.Config(c.id, c.proposers, c.acceptors, c.learners, quorums, 3, 4)
+            host.config = paxos_config.Config(
+                c.id, c.proposers, c.acceptors, c.learners, quorums, 3, 4
+            )
             host.restart()
         network.trouble = False
         for _ in range(5000):

@@ -12,7 +12,9 @@ from impl.raft.messages import Message
 class Cluster:
     """Nodes 1..n; messages wait in `network` until they are delivered, and those over a link in `cut` are lost."""
 
-    def __init__(self, size: int = 3, seed: int = 0, tracer: Tracer | None = None, **settings: object) -> None:
+    def __init__(
+        self, size: int = 3, seed: int = 0, tracer: Tracer | None = None, **settings: object
+    ) -> None:
         self.ids = tuple(range(1, size + 1))
         self.settings, self.seed, self.tracer = settings, seed, tracer
         self.storages = {n: MemoryStorage() for n in self.ids}
@@ -29,7 +31,9 @@ class Cluster:
         """The node loses all that is not in its storage, and comes back."""
         self.writing.pop(n, None)
         config = Config(n, self.ids, **self.settings)
-        self.nodes[n] = Raft(config, self.storages[n], random.Random(self.seed * 100 + n).randrange, self.tracer)
+        self.nodes[n] = Raft(
+            config, self.storages[n], random.Random(self.seed * 100 + n).randrange, self.tracer
+        )
         snapshot = self.storages[n].snapshot()
         self.applied[n], self.reads[n] = snapshot.data.split() if snapshot else [], []
 
@@ -135,15 +139,21 @@ class Cluster:
         return found
 
 
-def node_with_log(terms: list[int], n: int = 1, size: int = 3, current_term: int | None = None, **settings: object) -> tuple[Raft, MemoryStorage]:
+def node_with_log(
+    terms: list[int], n: int = 1, size: int = 3, current_term: int | None = None, **settings: object
+) -> tuple[Raft, MemoryStorage]:
     """A node restarted with a log of these terms."""
     from impl.raft import Entries, HardState
 
     storage = MemoryStorage()
     if terms:
         storage.append(Entries(1, list(terms), [b"%d" % i for i in range(1, len(terms) + 1)]))
-    storage.set_hard_state(HardState(current_term if current_term is not None else max(terms, default=0), None))
-    return Raft(Config(n, tuple(range(1, size + 1)), **settings), storage, random.Random(n).randrange), storage
+    storage.set_hard_state(
+        HardState(current_term if current_term is not None else max(terms, default=0), None)
+    )
+    return Raft(
+        Config(n, tuple(range(1, size + 1)), **settings), storage, random.Random(n).randrange
+    ), storage
 
 
 def finish(node: Raft, storage: MemoryStorage) -> Ready:

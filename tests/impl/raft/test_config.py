@@ -18,7 +18,10 @@ from impl.raft import Config, ConfigError
         ({"max_inflight": 0}, "max_inflight: 0 must be at least 1"),
         ({"max_batch_bytes": 0}, "max_batch_bytes: 0 must be at least 1"),
         ({"max_uncommitted_bytes": -1}, "max_uncommitted_bytes: -1 must be at least 1"),
-        ({"election_ticks": 3, "heartbeat_ticks": 3}, r"election_ticks: 3 must exceed heartbeat_ticks \(3\)"),
+        (
+            {"election_ticks": 3, "heartbeat_ticks": 3},
+            r"election_ticks: 3 must exceed heartbeat_ticks \(3\)",
+        ),
     ],
 )
 def test_nonsense_is_refused(settings, message):

@@ -9,7 +9,17 @@ import pytest
 
 import impl.raft
 from impl.host.events import Read, Tick
-from impl.raft import ConfigError, Entries, HardState, MemoryStorage, Raft, Role, Snapshot, StorageError, UsageError
+from impl.raft import (
+    ConfigError,
+    Entries,
+    HardState,
+    MemoryStorage,
+    Raft,
+    Role,
+    Snapshot,
+    StorageError,
+    UsageError,
+)
 from impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot, RequestVote, VoteReply
 from tests.impl.host.hosts import Hosts
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
@@ -22,7 +32,11 @@ def append(term, prev, prev_term, terms, commit=0, sender=2, receiver=1):
 
 def test_every_duty_has_a_test_here():
     duties = set(re.findall(r"^(\d+)\. ", impl.raft.__doc__, re.MULTILINE))
-    tested = set(re.findall(r"^def test_duty_(\d+)_", Path(__file__).read_text(encoding="utf-8"), re.MULTILINE))
+    tested = set(
+        re.findall(
+            r"^def test_duty_(\d+)_", Path(__file__).read_text(encoding="utf-8"), re.MULTILINE
+        )
+    )
     assert duties == tested
 
 
@@ -65,7 +79,10 @@ def test_duty_1_a_crash_between_the_writes_leaves_a_state_to_restart_from(writte
 
 
 def test_duty_1_a_log_ahead_of_its_hard_state_is_refused():
-    with pytest.raises(StorageError, match="the log ends in term 3, after current_term 2; write the hard state first"):
+    with pytest.raises(
+        StorageError,
+        match="the log ends in term 3, after current_term 2; write the hard state first",
+    ):
         node_with_log([1, 3], current_term=2)
 
 
@@ -145,7 +162,11 @@ def test_duty_3_what_is_handed_out_is_on_stable_storage_or_in_the_same_ready():
 def test_duty_3_committed_entries_come_in_batches_of_limited_size():
     node, storage = node_with_log([], max_batch_bytes=2)
     node.step(append(1, 0, 0, [1] * 5, commit=5))
-    assert [list(r.committed.commands) for r in (finish(node, storage) for _ in range(3))] == [[b"x", b"x"], [b"x", b"x"], [b"x"]]
+    assert [list(r.committed.commands) for r in (finish(node, storage) for _ in range(3))] == [
+        [b"x", b"x"],
+        [b"x", b"x"],
+        [b"x"],
+    ]
     assert not node.has_ready()
 
 

@@ -135,7 +135,12 @@ def test_a_later_term_deposes_anybody_5_1(role):
         c[1].tick()
     assert c[1].role is role
     c[1].step(AppendReply(9, 2, 1, False, 0, 0, 5, 0, 0))
-    assert (c[1].role, c[1].current_term, c[1].voted_for, c[1].leader) == (Role.FOLLOWER, 9, None, None)
+    assert (c[1].role, c[1].current_term, c[1].voted_for, c[1].leader) == (
+        Role.FOLLOWER,
+        9,
+        None,
+        None,
+    )
 
 
 def test_a_candidate_hears_from_the_leader_of_its_term_and_follows_5_2():
@@ -164,7 +169,9 @@ class TestPreVote:
             node.tick()
         ready = finish(node, storage)
         assert (node.role, node.current_term, ready.hard_state) == (Role.PRE_CANDIDATE, 4, None)
-        assert ready.messages_after_write == [RequestVote(5, 1, n, 1, 1, True, False) for n in (2, 3)]
+        assert ready.messages_after_write == [
+            RequestVote(5, 1, n, 1, 1, True, False) for n in (2, 3)
+        ]
 
     def test_answering_changes_neither_term_nor_vote(self):
         node, storage = node_with_log([])
@@ -256,7 +263,11 @@ class TestCheckQuorum:
         leader = c.elect(1)
         c.isolate(1)
         c.tick(1, 2 * leader.config.election_ticks)
-        assert (leader.role, leader.leader, leader.current_term) == (Role.FOLLOWER, None, 1) or leader.role is Role.PRE_CANDIDATE
+        assert (leader.role, leader.leader, leader.current_term) == (
+            Role.FOLLOWER,
+            None,
+            1,
+        ) or leader.role is Role.PRE_CANDIDATE
 
     def test_a_leader_that_hears_from_a_majority_stays(self):
         c = Cluster()

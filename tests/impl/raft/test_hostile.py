@@ -63,7 +63,16 @@ BAD = {
         Entries(2, [1], [b"x"]),
         Entries(None, [1], [b"x"]),
     ),
-    "Snapshot": (None, b"s", Snapshot(0, 1, b""), Snapshot(1, 0, b""), Snapshot(1, 4, b""), Snapshot(1, 1, "s"), Snapshot("1", 1, b""), Snapshot(-1, 1, b"")),
+    "Snapshot": (
+        None,
+        b"s",
+        Snapshot(0, 1, b""),
+        Snapshot(1, 0, b""),
+        Snapshot(1, 4, b""),
+        Snapshot(1, 1, "s"),
+        Snapshot("1", 1, b""),
+        Snapshot(-1, 1, b""),
+    ),
 }
 
 
@@ -73,12 +82,21 @@ def with_field(message, name, value):
     return changed
 
 
-MALFORMED = [(with_field(m, f.name, value), f.name) for m in GOOD for f in fields(m) for value in BAD[str(f.type)]]
+MALFORMED = [
+    (with_field(m, f.name, value), f.name)
+    for m in GOOD
+    for f in fields(m)
+    for value in BAD[str(f.type)]
+]
 MALFORMED += [
     (with_field(GOOD[2], "prev_log_term", 0), "prev_log_term"),
     (with_field(GOOD[2], "prev_log_term", 4), "prev_log_term"),
     (with_field(GOOD[0], "last_log_term", 3), "last_log_term"),
-    *((with_field(m, "term", 0), "term") for m in GOOD if not isinstance(m, AppendEntries | RequestVote | InstallSnapshot)),
+    *(
+        (with_field(m, "term", 0), "term")
+        for m in GOOD
+        if not isinstance(m, AppendEntries | RequestVote | InstallSnapshot)
+    ),
 ]
 
 
@@ -102,8 +120,12 @@ def test_the_good_ones_are_good(message):
     check_any(message)
 
 
-@pytest.mark.parametrize(("message", "field"), MALFORMED, ids=lambda v: v if isinstance(v, str) else type(v).__name__)
-def test_a_malformed_message_is_refused_by_the_name_of_its_field_and_changes_nothing(message, field):
+@pytest.mark.parametrize(
+    ("message", "field"), MALFORMED, ids=lambda v: v if isinstance(v, str) else type(v).__name__
+)
+def test_a_malformed_message_is_refused_by_the_name_of_its_field_and_changes_nothing(
+    message, field
+):
     node = some_node(Role.FOLLOWER)[1]
     before = picture(node)
     with pytest.raises(MessageError) as refusal:
@@ -137,7 +159,11 @@ def test_a_message_for_another_node_is_refused():
 
 
 @pytest.mark.parametrize(
-    ("reply", "field"), [(AppendReply(1, 2, 1, True, 99, 0, 0, 0, 0), "match_index"), (AppendReply(1, 2, 1, True, 1, 99, 0, 0, 0), "read_round")]
+    ("reply", "field"),
+    [
+        (AppendReply(1, 2, 1, True, 99, 0, 0, 0, 0), "match_index"),
+        (AppendReply(1, 2, 1, True, 1, 99, 0, 0, 0), "read_round"),
+    ],
 )
 def test_answers_to_what_was_never_sent_are_refused(reply, field):
     node = some_node(Role.LEADER)[1]
@@ -154,16 +180,24 @@ flags = st.one_of(st.booleans(), st.sampled_from([0, None]))
 entries = st.builds(
     lambda first, pairs, cut: Entries(first, [t for t, _ in pairs][cut:], [c for _, c in pairs]),
     small,
-    st.lists(st.tuples(numbers, st.sampled_from([b"", b"x", "x"])), max_size=4).map(lambda e: sorted(e, key=repr)),
+    st.lists(st.tuples(numbers, st.sampled_from([b"", b"x", "x"])), max_size=4).map(
+        lambda e: sorted(e, key=repr)
+    ),
     st.sampled_from([0, 0, 0, 0, 1]),
 )
-orderly = st.builds(lambda prev, terms: (prev, Entries(prev + 1, sorted(terms), [b"x"] * len(terms))), small, st.lists(st.integers(1, 3), max_size=4))
+orderly = st.builds(
+    lambda prev, terms: (prev, Entries(prev + 1, sorted(terms), [b"x"] * len(terms))),
+    small,
+    st.lists(st.integers(1, 3), max_size=4),
+)
 ENDS = (numbers, st.sampled_from([2, 3, 3, 9]), st.sampled_from([1, 1, 1, 1, 2]))
 
 
 def well_typed_call(ends, run, prev_log_term, leader_commit):
     prev_log_index, entries = run
-    return AppendEntries(*ends, prev_log_index, prev_log_term if prev_log_index else 0, entries, leader_commit, 0)
+    return AppendEntries(
+        *ends, prev_log_index, prev_log_term if prev_log_index else 0, entries, leader_commit, 0
+    )
 
 
 commonest = st.one_of(
@@ -176,7 +210,9 @@ anything = st.one_of(
     commonest,
     st.builds(RequestVote, *ENDS, numbers, numbers, flags, flags),
     st.builds(VoteReply, *ENDS, flags, flags),
-    st.builds(InstallSnapshot, *ENDS, st.builds(Snapshot, numbers, numbers, st.just(b"s")), numbers),
+    st.builds(
+        InstallSnapshot, *ENDS, st.builds(Snapshot, numbers, numbers, st.just(b"s")), numbers
+    ),
     st.builds(Proposal, *ENDS, st.lists(st.sampled_from([b"a", b"", 7]), max_size=3)),
     st.builds(ReadRequest, *ENDS, st.sampled_from([b"r", "r"])),
     st.builds(ReadReply, *ENDS, st.just(b"r"), numbers),
@@ -205,7 +241,9 @@ def test_whatever_comes_in_is_a_step_or_a_refusal(role, messages):
             assert node.current_term == LIMIT - 1
         if node.has_ready():
             finish(node, storage)
-    assert c.log(1)[:3] == [(1, b""), (1, b"a"), (1, b"b")] or storage.snapshot() is not None, "what is committed stays"
+    assert c.log(1)[:3] == [(1, b""), (1, b"a"), (1, b"b")] or storage.snapshot() is not None, (
+        "what is committed stays"
+    )
 
 
 @settings(max_examples=500)
@@ -218,4 +256,6 @@ def test_the_fast_checks_accept_nothing_that_the_full_check_refuses(message):
             return str(refusal)
         return ""
 
-    assert verdict(check_append_entries if isinstance(message, AppendEntries) else check_append_reply) == verdict(check_any)
+    assert verdict(
+        check_append_entries if isinstance(message, AppendEntries) else check_append_reply
+    ) == verdict(check_any)

@@ -101,7 +101,9 @@ def test_a_followers_read_needs_only_the_leader(c):
     assert c.work(1) == [ReadReply(1, 1, 2, b"r", 1)]
 
 
-@pytest.mark.parametrize(("name", "value"), [("lease_ticks", -1), ("max_drift", 5), ("max_drift", -0.1)])
+@pytest.mark.parametrize(
+    ("name", "value"), [("lease_ticks", -1), ("max_drift", 5), ("max_drift", -0.1)]
+)
 def test_a_wrong_setting_is_named(name, value):
     with pytest.raises(ConfigError, match=name):
         Config(1, (1,), **{name: value})

@@ -71,7 +71,10 @@ def test_a_run_is_limited_in_entries_too():
     assert log.entries(6, log.last_index, 1 << 30).last_index == log.last_index
 
 
-@pytest.mark.parametrize(("index", "term", "found"), [(6, 3, 6), (6, 2, 4), (6, 1, 2), (6, 0, 0), (3, 9, 3), (99, 2, 4), (99, 9, 6), (0, 1, 0)])
+@pytest.mark.parametrize(
+    ("index", "term", "found"),
+    [(6, 3, 6), (6, 2, 4), (6, 1, 2), (6, 0, 0), (3, 9, 3), (99, 2, 4), (99, 9, 6), (0, 1, 0)],
+)
 def test_the_last_entry_that_may_agree_is_found_by_term(index, term, found):
     assert log_of([1, 1, 2, 2], [3, 3])[0].last_match_candidate(index, term) == found
 
@@ -98,7 +101,10 @@ def test_terms_are_searched_in_logarithmic_time():
 terms = st.lists(st.integers(1, 4), max_size=8).map(sorted)
 
 
-@given(terms, st.lists(st.one_of(st.tuples(st.integers(0, 8), terms, st.booleans()), st.none()), max_size=8))
+@given(
+    terms,
+    st.lists(st.one_of(st.tuples(st.integers(0, 8), terms, st.booleans()), st.none()), max_size=8),
+)
 def test_storing_is_what_figure_2_says_of_a_plain_list(stable, steps):
     """Receiver rules 3 and 4, entry by entry, on a list; None is a write to storage."""
     log, storage = log_of(stable)
@@ -132,7 +138,12 @@ def test_storing_is_what_figure_2_says_of_a_plain_list(stable, steps):
 
 def test_entries_know_their_place():
     run = Entries(5, [1, 2], [b"a", b"b"])
-    assert (run.last_index, len(run), [e.term for e in run], [e.command for e in run]) == (6, 2, [1, 2], [b"a", b"b"])
+    assert (run.last_index, len(run), [e.term for e in run], [e.command for e in run]) == (
+        6,
+        2,
+        [1, 2],
+        [b"a", b"b"],
+    )
     assert entries_from(run, 4) is run
     assert entries_from(run, 6) == Entries(6, [2], [b"b"])
     assert repr(run) == "Entries(5, [1, 2], [b'a', b'b'])"

@@ -5,7 +5,16 @@ from itertools import product
 import pytest
 
 from impl.host.events import ChangeMembers, Deliver, Propose, Read, Transfer
-from impl.raft import ChangeInProgress, Members, MessageError, NotLeader, Role, Snapshot, UsageError, members_in
+from impl.raft import (
+    ChangeInProgress,
+    Members,
+    MessageError,
+    NotLeader,
+    Role,
+    Snapshot,
+    UsageError,
+    members_in,
+)
 from impl.raft.members import MARK
 from impl.raft.messages import Proposal
 from impl.raft.quorum import Voters

@@ -24,14 +24,19 @@ class Watched(Cluster):
     def check(self) -> None:
         for n, node in self.nodes.items():
             if node.role is Role.LEADER:
-                assert self.leaders.setdefault(node.current_term, n) == n, f"election safety: two leaders in term {node.current_term}"
+                assert self.leaders.setdefault(node.current_term, n) == n, (
+                    f"election safety: two leaders in term {node.current_term}"
+                )
             longer = max(self.machine, self.applied[n], key=len)
             assert longer[: len(self.applied[n])] == self.applied[n], "state machine safety"
             assert longer[: len(self.machine)] == self.machine, "state machine safety"
             self.machine = list(longer)
 
     def check_logs(self) -> None:
-        logs = {n: {node.log.first_index() + i: e for i, e in enumerate(self.log(n))} for n, node in self.nodes.items()}
+        logs = {
+            n: {node.log.first_index() + i: e for i, e in enumerate(self.log(n))}
+            for n, node in self.nodes.items()
+        }
         for a in self.ids:
             for b in self.ids:
                 common = sorted(logs[a].keys() & logs[b].keys(), reverse=True)
@@ -92,8 +97,18 @@ def one_event(c: Watched, rng: random.Random, number: int) -> None:
 @pytest.mark.parametrize("seed", range(40))
 def test_safety_holds_and_the_cluster_recovers(seed):
     rng = random.Random(seed)
-    settings = {"pre_vote": rng.random() < 0.5, "check_quorum": rng.random() < 0.5, "max_inflight": rng.choice([1, 2, 256])}
-    c = Watched(size=rng.choice([3, 5]), seed=seed, election_ticks=5, max_batch_bytes=rng.choice([1, 12, 1000]), **settings)
+    settings = {
+        "pre_vote": rng.random() < 0.5,
+        "check_quorum": rng.random() < 0.5,
+        "max_inflight": rng.choice([1, 2, 256]),
+    }
+    c = Watched(
+        size=rng.choice([3, 5]),
+        seed=seed,
+        election_ticks=5,
+        max_batch_bytes=rng.choice([1, 12, 1000]),
+        **settings,
+    )
     for number in range(3000):
         one_event(c, rng, number)
         c.check()
@@ -117,7 +132,11 @@ def recover(c: Watched) -> None:
             if leads(node) and node.transfer_target is None and node.leader == node.id:
                 node.propose(b"end")
         c.settle()
-        if {tuple(a[-1:]) for a in c.applied.values()} == {(b"end",)} and len({tuple(a) for a in c.applied.values()}) == 1:
+        if {tuple(a[-1:]) for a in c.applied.values()} == {(b"end",)} and len(
+            {tuple(a) for a in c.applied.values()}
+        ) == 1:
             c.check_logs()
             return
-    raise AssertionError(f"no recovery: {[(n.role, n.current_term, n.commit_index, n.log.last_index) for n in c.nodes.values()]}")
+    raise AssertionError(
+        f"no recovery: {[(n.role, n.current_term, n.commit_index, n.log.last_index) for n in c.nodes.values()]}"
+    )

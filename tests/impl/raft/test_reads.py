@@ -101,7 +101,10 @@ def test_the_only_node_confirms_itself():
     assert c.reads[1] == [ReadState(b"r", 1)]
 
 
-@pytest.mark.parametrize(("size", "confirming", "answered"), [(3, 1, True), (5, 1, False), (5, 2, True), (4, 1, False), (4, 2, True)])
+@pytest.mark.parametrize(
+    ("size", "confirming", "answered"),
+    [(3, 1, True), (5, 1, False), (5, 2, True), (4, 1, False), (4, 2, True)],
+)
 def test_a_majority_is_the_leader_and_enough_others(size, confirming, answered):
     c = Cluster(size=size)
     leader = c.elect(1)

@@ -4,18 +4,47 @@ from __future__ import annotations
 
 import pytest
 
-from impl.raft import Entries, LeadershipMoves, LostLog, MemoryStorage, MessageError, NotLeader, Overloaded, Role, UsageError
+from impl.raft import (
+    Entries,
+    LeadershipMoves,
+    LostLog,
+    MemoryStorage,
+    MessageError,
+    NotLeader,
+    Overloaded,
+    Role,
+    UsageError,
+)
 from impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
 from impl.raft.progress import Flow
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
 
 
 def append(prev, prev_term, terms, term=4, commit=0):
-    return AppendEntries(term, 2, 1, prev, prev_term, Entries(prev + 1, terms, [b"n%d" % i for i in range(len(terms))]), commit, 0)
+    return AppendEntries(
+        term,
+        2,
+        1,
+        prev,
+        prev_term,
+        Entries(prev + 1, terms, [b"n%d" % i for i in range(len(terms))]),
+        commit,
+        0,
+    )
 
 
 def success(node, follower, match_index, term=None, read_round=0):
-    return AppendReply(node.current_term if term is None else term, follower, node.id, True, match_index, read_round, 0, 0, 0)
+    return AppendReply(
+        node.current_term if term is None else term,
+        follower,
+        node.id,
+        True,
+        match_index,
+        read_round,
+        0,
+        0,
+        0,
+    )
 
 
 def leader_with_log(terms, followers=2, **settings):
@@ -45,26 +74,45 @@ class TestFollowers:
             ([1, 2, 3], append(0, 0, [4]), [4]),
         ],
     )
-    def test_entries_that_follow_on_are_stored_and_only_a_conflict_cuts_off(self, log, message, after):
+    def test_entries_that_follow_on_are_stored_and_only_a_conflict_cuts_off(
+        self, log, message, after
+    ):
         node, storage = node_with_log(log)
         node.step(message)
         (reply,) = finish(node, storage).messages_after_write
-        assert (reply.success, reply.match_index) == (True, message.prev_log_index + len(message.entries))
+        assert (reply.success, reply.match_index) == (
+            True,
+            message.prev_log_index + len(message.entries),
+        )
         assert storage.entries(1, storage.last_index()).terms == after
 
-    @pytest.mark.parametrize(("log", "message"), [([], append(1, 1, [1])), ([1, 2], append(2, 3, [3])), ([1, 2], append(3, 2, []))])
+    @pytest.mark.parametrize(
+        ("log", "message"),
+        [([], append(1, 1, [1])), ([1, 2], append(2, 3, [3])), ([1, 2], append(3, 2, []))],
+    )
     def test_entries_that_do_not_follow_on_are_refused_and_change_nothing(self, log, message):
         node, storage = node_with_log(log)
         node.step(message)
         (reply,) = finish(node, storage).messages_after_write
-        assert (reply.success, reply.match_index, reply.prev_log_index) == (False, 0, message.prev_log_index)
+        assert (reply.success, reply.match_index, reply.prev_log_index) == (
+            False,
+            0,
+            message.prev_log_index,
+        )
         assert storage.entries(1, storage.last_index()).terms == log
 
     @pytest.mark.parametrize(
         ("message", "commit_index"),
-        [(append(0, 0, [1], commit=9), 1), (append(1, 1, [1, 1], commit=2), 2), (append(2, 1, [], commit=9), 2), (append(4, 1, [1], commit=9), 0)],
+        [
+            (append(0, 0, [1], commit=9), 1),
+            (append(1, 1, [1, 1], commit=2), 2),
+            (append(2, 1, [], commit=9), 2),
+            (append(4, 1, [1], commit=9), 0),
+        ],
     )
-    def test_the_commit_index_goes_no_further_than_what_the_call_covers(self, message, commit_index):
+    def test_the_commit_index_goes_no_further_than_what_the_call_covers(
+        self, message, commit_index
+    ):
         node, _ = node_with_log([1, 1, 1])
         node.step(message)
         assert node.commit_index == commit_index
@@ -79,8 +127,13 @@ class TestFollowers:
 class TestCommit:
     """Sections 5.3 and 5.4.2."""
 
-    @pytest.mark.parametrize(("followers", "acknowledged", "commits"), [(2, [2], True), (2, [], False), (4, [2], False), (4, [2, 3], True), (3, [2], False)])
-    def test_an_entry_of_the_term_is_committed_once_a_majority_holds_it(self, followers, acknowledged, commits):
+    @pytest.mark.parametrize(
+        ("followers", "acknowledged", "commits"),
+        [(2, [2], True), (2, [], False), (4, [2], False), (4, [2, 3], True), (3, [2], False)],
+    )
+    def test_an_entry_of_the_term_is_committed_once_a_majority_holds_it(
+        self, followers, acknowledged, commits
+    ):
         node, storage = leader_with_log([], followers)
         finish(node, storage)
         for n in acknowledged:
@@ -92,7 +145,9 @@ class TestCommit:
         finish(node, storage)
         assert node.log.last_index == 3
         node.step(success(node, 2, 2))
-        assert node.commit_index == 0, "a majority holds entry 2, but of term 2: a leader of a later term may yet overwrite it"
+        assert node.commit_index == 0, (
+            "a majority holds entry 2, but of term 2: a leader of a later term may yet overwrite it"
+        )
         node.step(success(node, 2, 3))
         assert node.commit_index == 3
 
@@ -103,11 +158,15 @@ class TestCommit:
         c[1].propose(b"old")
         c.settle()  # (a) S1 leads term 1 and gets its entry 2 to S2 only
         c.restart(1)
-        lead_with_votes_only(c, 5)  # (b) S5 wins term 2 with S3 and S4, and crashes with its first entry on nobody else
+        lead_with_votes_only(
+            c, 5
+        )  # (b) S5 wins term 2 with S3 and S4, and crashes with its first entry on nobody else
         c.heal()
         c.isolate(5)
         assert [[term for term, _ in c.log(n)] for n in c.ids] == [[1, 1], [1, 1], [1], [1], [1, 2]]
-        lead_with_votes_only(c, 1)  # (c) S1 wins term 3 and gets its old entry to S3, hence to a majority
+        lead_with_votes_only(
+            c, 1
+        )  # (c) S1 wins term 3 and gets its old entry to S3, hence to a majority
         assert c[1].current_term == 3
         c[3].step(AppendEntries(3, 1, 3, 1, 1, Entries(2, [1], [b"old"]), 1, 0))
         c.work(3)
@@ -199,7 +258,14 @@ class TestBackOff:
             "e": [1, 1, 1, 4, 4, 4, 4],
             "f": [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
         }
-        assert {name: self.rounds([*leader, 8], log) for name, log in followers.items()} == {"a": 1, "b": 1, "c": 1, "d": 1, "e": 1, "f": 1}
+        assert {name: self.rounds([*leader, 8], log) for name, log in followers.items()} == {
+            "a": 1,
+            "b": 1,
+            "c": 1,
+            "d": 1,
+            "e": 1,
+            "f": 1,
+        }
 
     def test_the_next_call_begins_right_after_the_last_entry_that_may_agree(self):
         node, storage = leader_with_log([1] * 9)
@@ -259,7 +325,11 @@ class TestFlow:
     def test_a_message_is_limited_in_bytes_but_holds_at_least_one_entry(self):
         node, storage = replicating(max_batch_bytes=10)
         node.propose_batch([b"4444"] * 5 + [b"x" * 100, b"1"])
-        assert [[len(x) for x in m.entries.commands] for m in finish(node, storage).messages if m.receiver == 2] == [[4, 4], [4, 4], [4], [100], [1]]
+        assert [
+            [len(x) for x in m.entries.commands]
+            for m in finish(node, storage).messages
+            if m.receiver == 2
+        ] == [[4, 4], [4, 4], [4], [100], [1]]
 
     def test_the_window_bounds_what_is_in_flight(self):
         node, storage = replicating(max_inflight=3)
@@ -367,7 +437,9 @@ class TestProposals:
         assert leader.refused_proposals == 2
         assert leader.log.last_index == 2
 
-    @pytest.mark.parametrize("commands", [[], [b""], [b"a", b""], ["text"], [b"a", None], [bytearray(b"a")]])
+    @pytest.mark.parametrize(
+        "commands", [[], [b""], [b"a", b""], ["text"], [b"a", None], [bytearray(b"a")]]
+    )
     def test_commands_are_bytes_and_not_empty(self, commands):
         c = Cluster()
         leader = c.elect(1)
@@ -394,7 +466,9 @@ class TestProposals:
         (AppendEntries(4, 3, 1, 2, 1, Entries(3, [], []), 0, 0), "sender"),
     ],
 )
-def test_a_call_against_what_is_committed_or_from_a_second_leader_is_refused_and_changes_nothing(message, field):
+def test_a_call_against_what_is_committed_or_from_a_second_leader_is_refused_and_changes_nothing(
+    message, field
+):
     node, storage = node_with_log([1, 1, 1])
     node.step(append(3, 1, [], commit=2))
     finish(node, storage)

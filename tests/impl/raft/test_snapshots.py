@@ -49,7 +49,9 @@ def test_no_entries_are_sent_behind_a_snapshot_under_way():
     assert [m for m in c.work(1).messages if m.receiver == 3] == []
     leader.tick()
     (call,) = [m for m in c.work(1).messages if m.receiver == 3]
-    assert (call.prev_log_index, call.prev_log_term, len(call.entries)) == (21, 1, 0), "a heartbeat that finds out whether it has arrived"
+    assert (call.prev_log_index, call.prev_log_term, len(call.entries)) == (21, 1, 0), (
+        "a heartbeat that finds out whether it has arrived"
+    )
 
 
 def test_a_lost_acknowledgement_of_a_snapshot_is_made_up_for_by_the_next_heartbeat():
@@ -83,7 +85,12 @@ class TestReceiving:
     def test_a_snapshot_replaces_a_log_that_does_not_reach_it(self):
         node, storage = node_with_log([1, 1])
         node.step(install(5, 2))
-        assert (node.log.last_index, node.log.last_term, node.commit_index, node.log.first_index()) == (5, 2, 5, 6)
+        assert (
+            node.log.last_index,
+            node.log.last_term,
+            node.commit_index,
+            node.log.first_index(),
+        ) == (5, 2, 5, 6)
         ready = finish(node, storage)
         assert ready.snapshot == Snapshot(5, 2, b"state")
         assert ready.committed is None
@@ -117,7 +124,11 @@ class TestReceiving:
         node.step(install(5, 2))
         node.step(AppendEntries(3, 2, 1, 5, 2, Entries(6, [3], [b"x"]), 6, 0))
         ready = finish(node, storage)
-        assert (ready.snapshot.last_index, ready.entries.first_index, ready.committed.first_index) == (5, 6, 6)
+        assert (
+            ready.snapshot.last_index,
+            ready.entries.first_index,
+            ready.committed.first_index,
+        ) == (5, 6, 6)
         assert storage.last_index() == 6
 
     def test_a_second_snapshot_while_the_first_is_written(self):
@@ -142,7 +153,11 @@ class TestReceiving:
         node, storage = node_with_log([], current_term=5)
         node.step(install(5, 2))
         ready = finish(node, storage)
-        assert (ready.snapshot, ready.messages_after_write[0].success, ready.messages_after_write[0].term) == (None, False, 5)
+        assert (
+            ready.snapshot,
+            ready.messages_after_write[0].success,
+            ready.messages_after_write[0].term,
+        ) == (None, False, 5)
 
 
 def test_a_leader_elected_from_a_snapshot_alone_serves():
@@ -162,15 +177,27 @@ class TestMemoryStorage:
 
     def test_it_begins_empty(self):
         storage = MemoryStorage()
-        assert (storage.first_index(), storage.last_index(), storage.term(0), storage.snapshot()) == (1, 0, 0, None)
+        assert (
+            storage.first_index(),
+            storage.last_index(),
+            storage.term(0),
+            storage.snapshot(),
+        ) == (1, 0, 0, None)
 
     def test_what_was_compacted_away_is_not_held(self):
         storage = filled()
         assert storage.compact(3, b"s") == Snapshot(3, 2, b"s")
-        assert (storage.first_index(), storage.last_index(), storage.term(3), storage.term(4)) == (4, 5, 2, 3)
+        assert (storage.first_index(), storage.last_index(), storage.term(3), storage.term(4)) == (
+            4,
+            5,
+            2,
+            3,
+        )
         with pytest.raises(StorageError, match="entry 2 was compacted away; entries begin at 4"):
             storage.term(2)
-        with pytest.raises(StorageError, match=r"entries 3\.\.4 are not all held; storage has 4\.\.5"):
+        with pytest.raises(
+            StorageError, match=r"entries 3\.\.4 are not all held; storage has 4\.\.5"
+        ):
             storage.entries(3, 4)
 
     @pytest.mark.parametrize("index", [0, 6])

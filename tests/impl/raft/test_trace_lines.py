@@ -5,7 +5,15 @@ from __future__ import annotations
 import json
 
 from impl.raft import Entries, TraceLines
-from impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot, ReadReply, RequestVote, TimeoutNow, VoteReply
+from impl.raft.messages import (
+    AppendEntries,
+    AppendReply,
+    InstallSnapshot,
+    ReadReply,
+    RequestVote,
+    TimeoutNow,
+    VoteReply,
+)
 from impl.raft.storage import Snapshot
 from impl.raft.trace_lines import message_fields
 from tests.impl.raft.cluster import Cluster
@@ -99,9 +107,21 @@ def test_messages_have_the_fields_of_figure_2():
     assert [message_fields(m) for m in sent] == [
         {"kind": "request_vote", **ends, "last_log_index": 7, "last_log_term": 2},
         {"kind": "vote_reply", **back, "vote_granted": True},
-        {"kind": "append_entries", **ends, "prev_log_index": 7, "prev_log_term": 2, "entries": [3, [3, "x"]], "leader_commit": 6},
+        {
+            "kind": "append_entries",
+            **ends,
+            "prev_log_index": 7,
+            "prev_log_term": 2,
+            "entries": [3, [3, "x"]],
+            "leader_commit": 6,
+        },
         {"kind": "append_reply", **back, "success": False, "match_index": 0},
         {"kind": "install_snapshot", **ends, "last_included_index": 5, "last_included_term": 2},
     ]
-    others = [RequestVote(3, 1, 2, 7, 2, True, False), VoteReply(3, 2, 1, True, True), TimeoutNow(3, 1, 2), ReadReply(3, 1, 2, b"r", 4)]
+    others = [
+        RequestVote(3, 1, 2, 7, 2, True, False),
+        VoteReply(3, 2, 1, True, True),
+        TimeoutNow(3, 1, 2),
+        ReadReply(3, 1, 2, b"r", 4),
+    ]
     assert [message_fields(m) for m in others] == [None] * 4

@@ -23,14 +23,22 @@ def test_the_life_of_an_entry():
         ("done", "NoneType"),
         ("receive", "AppendReply"),
     ]
-    assert [name for name, n, _ in events if n == 2][:5] == ["receive", "done", "ready", "persisted", "done"]
+    assert [name for name, n, _ in events if n == 2][:5] == [
+        "receive",
+        "done",
+        "ready",
+        "persisted",
+        "done",
+    ]
 
 
 def test_what_a_call_did_is_in_the_state_at_its_end():
     """A conflict cut off and replaced, a commit, a snapshot in place of the log."""
     states = []
     node, storage = node_with_log([1, 1, 1])
-    node.tracer = lambda event, node, detail: states.append((event, node.role, node.current_term, node.log.last_index, node.commit_index))
+    node.tracer = lambda event, node, detail: states.append(
+        (event, node.role, node.current_term, node.log.last_index, node.commit_index)
+    )
     node.step(AppendEntries(2, 2, 1, 1, 1, Entries(2, [2], [b"x"]), 2, 0))
     finish(node, storage)
     node.step(InstallSnapshot(2, 2, 1, Snapshot(9, 2, b"s"), 0))
@@ -76,6 +84,8 @@ def test_tracing_changes_nothing():
         c = Cluster(tracer=tracer)
         c.elect(1).propose(b"a")
         c.tick(1, 5)
-        return [repr(c.log(n)) for n in c.ids], {n: (c[n].current_term, c[n].commit_index, c[n].timeout) for n in c.ids}
+        return [repr(c.log(n)) for n in c.ids], {
+            n: (c[n].current_term, c[n].commit_index, c[n].timeout) for n in c.ids
+        }
 
     assert run(None) == run(lambda event, node, detail: None)

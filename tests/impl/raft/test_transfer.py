@@ -54,7 +54,10 @@ def test_only_a_leader_hands_over_and_only_to_a_follower():
     with pytest.raises(NotLeader, match="node 1 leads"):
         c[2].transfer_leadership(3)
     for target in (1, 9):
-        with pytest.raises(UsageError, match=rf"target: node {target} is no follower of node 1; choose among \[2, 3\]"):
+        with pytest.raises(
+            UsageError,
+            match=rf"target: node {target} is no follower of node 1; choose among \[2, 3\]",
+        ):
             c[1].transfer_leadership(target)
 
 

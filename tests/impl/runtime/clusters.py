@@ -94,7 +94,9 @@ class Cluster(dict):
             await driver.ended.wait()
 
     async def leader(self):
-        return await until(lambda: next((n for n in self if self[n].status().role == "leader"), None))
+        return await until(
+            lambda: next((n for n in self if self[n].status().role == "leader"), None)
+        )
 
     async def agreed(self):
         first, *others = [await replica.read(items) for replica in self.values()]

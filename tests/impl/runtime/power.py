@@ -45,7 +45,10 @@ class Moment:
 def torn(old, new, random):
     if old == new:
         return old
-    same = next((at for at, (a, b) in enumerate(zip(old, new, strict=False)) if a != b), min(len(old), len(new)))
+    same = next(
+        (at for at, (a, b) in enumerate(zip(old, new, strict=False)) if a != b),
+        min(len(old), len(new)),
+    )
     if random.random() < 0.5:
         cut = random.randint(same, max(same, len(new.rstrip(b"\0"))))
         return (new[:cut] + old[cut:]).ljust(random.choice((0, len(new))), b"\0")
@@ -99,7 +102,11 @@ class Power:
                     self.note("write")
                 except OSError:
                     data = data[: len(data.rstrip(b"\0")) // 2]
-                inode.cached = inode.cached[:offset].ljust(offset, b"\0") + data + inode.cached[offset + len(data) :]
+                inode.cached = (
+                    inode.cached[:offset].ljust(offset, b"\0")
+                    + data
+                    + inode.cached[offset + len(data) :]
+                )
             return os.pwrite(descriptor, data, offset)
 
     def ftruncate(self, descriptor, size):

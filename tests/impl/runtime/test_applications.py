@@ -5,7 +5,15 @@ import threading
 
 import pytest
 
-from ionian import CommandFailed, LongWork, NotApplied, Replica, assert_replicates, discover, salvage
+from ionian import (
+    CommandFailed,
+    LongWork,
+    NotApplied,
+    Replica,
+    assert_replicates,
+    discover,
+    salvage,
+)
 from tests.impl.runtime.clusters import PATIENCE, Journal, items, until, with_cluster
 
 

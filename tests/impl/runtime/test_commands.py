@@ -11,7 +11,16 @@ from impl.raft.messages import AppendEntries, Proposal, ReadRequest
 from impl.runtime.machine import values
 from impl.runtime.machine.entries import Batch
 from impl.runtime.machine.sessions import Sessions
-from ionian import BlockingReplica, CommandFailed, NotApplied, OutcomeUnknown, Overloaded, Replica, ResultLost, Stopped
+from ionian import (
+    BlockingReplica,
+    CommandFailed,
+    NotApplied,
+    OutcomeUnknown,
+    Overloaded,
+    Replica,
+    ResultLost,
+    Stopped,
+)
 from tests.impl.runtime.clusters import PATIENCE, Journal, items, until, with_cluster
 
 
@@ -53,7 +62,16 @@ async def test_once_and_in_order_across_lost_and_doubled_proposals_and_new_leade
 
 def test_sessions_refuse_repeats_gaps_and_earlier_lives_in_bounded_memory():
     sessions = Sessions(Journal(), 9, 9, None)
-    batches = [(1, 1, 0), (1, 0, 0), (1, 0, 0), (1, 2, 2), (1, 1, 0), (2, 0, 0), (1, 1, 0), (2, 1, 0)]
+    batches = [
+        (1, 1, 0),
+        (1, 0, 0),
+        (1, 0, 0),
+        (1, 2, 2),
+        (1, 1, 0),
+        (2, 0, 0),
+        (1, 1, 0),
+        (2, 1, 0),
+    ]
     for life, number, oldest in batches:
         list(sessions.apply(Batch(1, life, number, oldest, [values.encode((life, number))])))
         sessions.restore(list(sessions.snapshot()))
@@ -98,7 +116,10 @@ async def test_a_leader_that_is_cut_off_neither_reads_nor_acknowledges(cluster):
     old = await cluster.leader()
     for n in cluster:
         cluster.drop(n, lambda message: old in (message.sender, message.receiver))
-    calls = [asyncio.create_task(call) for call in (cluster[old].submit("waits"), cluster[old].read(items))]
+    calls = [
+        asyncio.create_task(call)
+        for call in (cluster[old].submit("waits"), cluster[old].read(items))
+    ]
     assert await cluster[old % 3 + 1].submit("overtakes") == 2
     assert not any(call.done() for call in calls)
     for n in cluster:
@@ -110,7 +131,9 @@ async def test_a_leader_that_is_cut_off_neither_reads_nor_acknowledges(cluster):
 @with_cluster
 async def test_results_reach_a_node_that_catches_up_by_a_snapshot(cluster):
     await leader_and_deaf_learner(cluster, snapshot_bytes=1)
-    calls = asyncio.gather(*map(cluster[4].submit, ["all", "fail", "x" * 5000, "all"]), return_exceptions=True)
+    calls = asyncio.gather(
+        *map(cluster[4].submit, ["all", "fail", "x" * 5000, "all"]), return_exceptions=True
+    )
     while "all" not in await cluster[1].read(items):
         pass
     while not calls.done():
@@ -121,7 +144,9 @@ async def test_results_reach_a_node_that_catches_up_by_a_snapshot(cluster):
 
 
 @with_cluster
-async def test_a_proposed_command_has_an_unknown_outcome_and_a_node_that_is_behind_does_not_read(cluster):
+async def test_a_proposed_command_has_an_unknown_outcome_and_a_node_that_is_behind_does_not_read(
+    cluster,
+):
     await leader_and_deaf_learner(cluster)
     with pytest.raises(OutcomeUnknown, match="may or may not"):
         await cluster[4].submit("late", timeout=0.2)
@@ -224,7 +249,10 @@ async def test_raft_goes_on_during_a_snapshot_and_after_one_that_fails(cluster, 
 
 
 def test_threads_share_a_blocking_replica(tmp_path):
-    with BlockingReplica(Journal(), folder=tmp_path, timeout=PATIENCE) as replica, ThreadPoolExecutor(8) as pool:
+    with (
+        BlockingReplica(Journal(), folder=tmp_path, timeout=PATIENCE) as replica,
+        ThreadPoolExecutor(8) as pool,
+    ):
         assert sorted(pool.map(replica.submit, range(80))) == list(range(1, 81))
         assert replica.read(lambda _: replica.status().role) == "leader"
         with pytest.raises(RuntimeError, match="wait for itself"):

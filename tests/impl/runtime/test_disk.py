@@ -104,7 +104,9 @@ def test_every_flipped_bit_is_refused_even_in_the_last_record(tmp_path):
 
 
 def test_a_lost_sector_is_torn_only_in_the_last_record(tmp_path):
-    _, second, third = written(tmp_path, [b"a" * 1500, b"b" * 1500, records.record(b"c" * 40, 0, 0) * 30])
+    _, second, third = written(
+        tmp_path, [b"a" * 1500, b"b" * 1500, records.record(b"c" * 40, 0, 0) * 30]
+    )
     with closing(Folder(tmp_path)) as folder:
         for start in [*range(0, len(third), 512), len(second)]:
             end = start + 512 - start % 512
@@ -126,7 +128,14 @@ async def test_a_replica_refuses_damage_and_changes_no_file(cluster):
     assert len(whole) == 2
     for name, data in whole.items():
         others = {other: whole[other] + bytes(9) for other in whole if other != name}
-        for content in (None, b"", data[:50], bytes(len(data)), data[:45] + b"?" + data[46:], data + b"?" * 30):
+        for content in (
+            None,
+            b"",
+            data[:50],
+            bytes(len(data)),
+            data[:45] + b"?" + data[46:],
+            data + b"?" * 30,
+        ):
             damaged = others if content is None else others | {name: content}
             fill(cluster.folder(1), damaged)
             with pytest.raises(DamagedFile, match=f"{name}.*No file was changed"):

@@ -17,7 +17,9 @@ from tests.impl.runtime.power import fill
 SAMPLES = Path(__file__).with_name("version-1.json")
 COMMANDS = [None, True, -(2**70), 1.5, "é" * 40, b"\xff", (1, [2]), {(3,): {4}}, frozenset({5})]
 FRAMES = [
-    frames.Greeting(Roster("name", (1, 2), "origin", 1, 7, {1: "a"}, {2: "127.0.0.1:1"}), 2, True, False),
+    frames.Greeting(
+        Roster("name", (1, 2), "origin", 1, 7, {1: "a"}, {2: "127.0.0.1:1"}), 2, True, False
+    ),
     frames.Offer(term=3, last_index=4, last_term=2, data=b"x", read_round=5),
     frames.Part(number=1, data=b"x"),
     frames.Stored(),
@@ -36,7 +38,9 @@ FRAMES = [
 
 
 def samples(kind):
-    return {name: bytes.fromhex(text) for name, text in json.loads(SAMPLES.read_text())[kind].items()}
+    return {
+        name: bytes.fromhex(text) for name, text in json.loads(SAMPLES.read_text())[kind].items()
+    }
 
 
 def encoded(sent):
@@ -55,7 +59,10 @@ def test_a_report_and_an_entry_with_a_version_keep_their_bytes():
     report = frames.Report(1, 2, 3, 4, [5, 2**32 - 1], 6, True, 7)
     assert frames.encode(report).hex() == "9908010203049205ceffffffff06c307"
     batch = Batch(1, 2, 3, 4, [b"x"])
-    for version, text in ((UNVERSIONED, "950102030491c40178"), (2, "c10000000000000002950102030491c40178")):
+    for version, text in (
+        (UNVERSIONED, "950102030491c40178"),
+        (2, "c10000000000000002950102030491c40178"),
+    ):
         assert encode_batch(batch, version).hex() == text
         assert decode_batch(bytes.fromhex(text)) == batch
 

@@ -36,19 +36,39 @@ async def answer_to(address, data, ssl=None):
 
 @with_cluster
 async def test_bad_bytes_close_their_connection_and_nothing_else(cluster):
-    await cluster.start(1, members={1: cluster.addresses[1]}, election_timeout=1000)  # no timeout helps
+    await cluster.start(
+        1, members={1: cluster.addresses[1]}, election_timeout=1000
+    )  # no timeout helps
     admission = (await cluster.start(4))._driver.admission
     await cluster.kill(4)
     greeted = PREAMBLE + framed(admission.greeting(1))
     transfer = PREAMBLE + framed(admission.greeting(1, for_snapshot=True))
     offer = framed(frames.Offer(1, 9, 1, b"snapshot-9-" + b"0" * 16, 0))
-    wrong_frames = [b"", b"\xc1", [99], [16, "x"], [20, 1, [b"no batch"]], [23, -1], [5, 9, [], []], [4], [7]]
+    wrong_frames = [
+        b"",
+        b"\xc1",
+        [99],
+        [16, "x"],
+        [20, 1, [b"no batch"]],
+        [23, -1],
+        [5, 9, [], []],
+        [4],
+        [7],
+    ]
     wrong_frames += [[17, 1, True, 10**6, 0, 0, 0, 0], b"\x93\x17\x01" + b"\x91" * 100_000]
     wrong = [*map(framed, wrong_frames), framed([23, 1])[:-1] + b"\2", b"\xff" * 8]
-    streams = [start + rest for start in (PREAMBLE, greeted, transfer, transfer + offer) for rest in wrong]
+    streams = [
+        start + rest for start in (PREAMBLE, greeted, transfer, transfer + offer) for rest in wrong
+    ]
     streams += [b"GET / HTTP/1.1\r\n\r\n", b"IONIAN\2\0", Random(1).randbytes(5000)]
-    streams += [PREAMBLE + struct.pack("<II", connection.MAX_GREETING + 1, 0), PREAMBLE + framed(admission.greeting(2))]
-    streams += [transfer + framed(frames.Offer(1, 9, 1, b"raft-log", 0)), transfer + offer + framed(frames.Part(1, b"V"))]
+    streams += [
+        PREAMBLE + struct.pack("<II", connection.MAX_GREETING + 1, 0),
+        PREAMBLE + framed(admission.greeting(2)),
+    ]
+    streams += [
+        transfer + framed(frames.Offer(1, 9, 1, b"raft-log", 0)),
+        transfer + offer + framed(frames.Part(1, b"V")),
+    ]
     for stream in streams:
         await answer_to(cluster.addresses[1], stream)
     assert await cluster[1].submit(1) == 1
@@ -63,7 +83,10 @@ async def test_silent_connections_keep_no_member_out(cluster, with_tls):
         authority = trustme.CA()
         cluster.options["tls"] = certified(cluster.folder("tls"), authority, authority)
     await cluster.start(1, members={1: cluster.addresses[1]}, election_timeout=1000)
-    silent = [asyncio.create_task(answer_to(cluster.addresses[1], b"")) for _ in range(listener.MAX_STRANGERS + 5)]
+    silent = [
+        asyncio.create_task(answer_to(cluster.addresses[1], b""))
+        for _ in range(listener.MAX_STRANGERS + 5)
+    ]
     await until(lambda: sum(task.done() for task in silent) == 5)
     await cluster.start(4)
     await until(lambda: 1 not in cluster[4].status().unreachable)
@@ -136,7 +159,9 @@ async def transfer_with(cluster, patch, fault, size=600_000):
         await cluster.start(4)
     while not cluster[4].status().snapshot_index:
         sending = transfers._sending[4]
-        assert not sending.done() or leader._driver.node.progress[4].flow.value != "snapshot", "the leader waits for ever"
+        assert not sending.done() or leader._driver.node.progress[4].flow.value != "snapshot", (
+            "the leader waits for ever"
+        )
         assert len(attempts) < 6, "no transfer succeeds"
         await asyncio.sleep(0.01)
     assert await cluster[4].read(items) == state

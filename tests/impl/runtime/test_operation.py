@@ -162,7 +162,9 @@ async def test_a_backup_founds_a_new_cluster(cluster):
         await replica.backup(backup / "within a file")
     assert await replica.submit("not saved") == 2
     await cluster.kill(1)
-    await is_refused(cluster, 1, "needs an empty folder", folder=cluster.folder("old"), from_backup=backup)
+    await is_refused(
+        cluster, 1, "needs an empty folder", folder=cluster.folder("old"), from_backup=backup
+    )
     await cluster.start(1, 2, from_backup=backup)
     await is_refused(cluster, 3, "same backup")
     await cluster[1].submit("new")

@@ -14,7 +14,11 @@ from impl.runtime.system.files import Files
 from ionian import DamagedFile
 from tests.impl.runtime.clusters import run
 from tests.impl.runtime.test_network import transfer_with
-from tests.impl.runtime.test_power_loss import disk_gets_full, follower_loses_power, lone_node_loses_power
+from tests.impl.runtime.test_power_loss import (
+    disk_gets_full,
+    follower_loses_power,
+    lone_node_loses_power,
+)
 
 
 def transfer(fault):
@@ -57,10 +61,34 @@ BUGS = {
         transfer("crash"),
         "waits for ever",
     ),
-    "no fsync of the log": (Log._append, "file.sync()", "pass", lone_node_loses_power, "lost|damaged"),
-    "no fsync before a rename": (File.publish, "self.sync()", "pass", lone_node_loses_power, "damaged"),
-    "no fsync of the folder": (File.publish, "self._folder.sync()", "pass", lone_node_loses_power, "lost|missing"),
-    "no fsync of the folder's parent": (Files.make_folder, "_sync(parent, data_only=False)", "pass", lone_node_loses_power, "lost"),
+    "no fsync of the log": (
+        Log._append,
+        "file.sync()",
+        "pass",
+        lone_node_loses_power,
+        "lost|damaged",
+    ),
+    "no fsync before a rename": (
+        File.publish,
+        "self.sync()",
+        "pass",
+        lone_node_loses_power,
+        "damaged",
+    ),
+    "no fsync of the folder": (
+        File.publish,
+        "self._folder.sync()",
+        "pass",
+        lone_node_loses_power,
+        "lost|missing",
+    ),
+    "no fsync of the folder's parent": (
+        Files.make_folder,
+        "_sync(parent, data_only=False)",
+        "pass",
+        lone_node_loses_power,
+        "lost",
+    ),
     "an answer before the write": (
         Driver._write,
         "self.writer.flush()",
@@ -75,7 +103,13 @@ BUGS = {
         lone_node_loses_power,
         "is missing",
     ),
-    "a short write passes": (Files.write, "written != len(part)", "False", disk_gets_full, "lost an error"),
+    "a short write passes": (
+        Files.write,
+        "written != len(part)",
+        "False",
+        disk_gets_full,
+        "lost an error",
+    ),
 }
 
 

@@ -27,7 +27,11 @@ def outcomes(power):
     """Each distinct folder, with the last moment that can leave it."""
     power.note("the end")
     random = Random(0)
-    found = {frozenset(left.items()): moment for moment in power.moments for left in moment.outcomes(random)}
+    found = {
+        frozenset(left.items()): moment
+        for moment in power.moments
+        for left in moment.outcomes(random)
+    }
     return [(dict(left), moment) for left, moment in found.items()]
 
 
@@ -107,7 +111,10 @@ def is_kept(message, storage):
         return state.current_term >= message.term and storage.last_index() >= message.match_index
     if type(message) is RequestVote or (type(message) is VoteReply and message.vote_granted):
         chosen = message.sender if type(message) is RequestVote else message.receiver
-        return state.current_term > message.term or (state.current_term, state.voted_for) == (message.term, chosen)
+        return state.current_term > message.term or (state.current_term, state.voted_for) == (
+            message.term,
+            chosen,
+        )
     return True
 
 
@@ -136,7 +143,10 @@ async def disk_gets_full(cluster, patch):
         assert found in [list(map(command, range(n))) for n in (answered, answered + 1)]
         await cluster.kill(1)
         power.note("the end")
-        assert recover(fill(cluster.folder("left"), next(power.moments[-1].outcomes(None))))[1] == found
+        assert (
+            recover(fill(cluster.folder("left"), next(power.moments[-1].outcomes(None))))[1]
+            == found
+        )
 
 
 @with_cluster

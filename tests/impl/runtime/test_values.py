@@ -9,9 +9,20 @@ from hypothesis import strategies as st
 
 from impl.runtime.machine import parts, values
 
-SCALARS = st.none() | st.booleans() | st.integers(-(2**70), 2**70) | st.floats(allow_nan=False) | st.text() | st.binary()
+SCALARS = (
+    st.none()
+    | st.booleans()
+    | st.integers(-(2**70), 2**70)
+    | st.floats(allow_nan=False)
+    | st.text()
+    | st.binary()
+)
 KEYS = SCALARS | st.tuples(SCALARS, SCALARS) | st.frozensets(SCALARS, max_size=2)
-VALUES = st.recursive(KEYS | st.sets(KEYS, max_size=3), lambda v: st.lists(v) | st.tuples(v, v) | st.dictionaries(KEYS, v), max_leaves=8)
+VALUES = st.recursive(
+    KEYS | st.sets(KEYS, max_size=3),
+    lambda v: st.lists(v) | st.tuples(v, v) | st.dictionaries(KEYS, v),
+    max_leaves=8,
+)
 
 
 def typed(value):
@@ -22,7 +33,9 @@ def typed(value):
     return type(value), value
 
 
-@settings(max_examples=100, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
+@settings(
+    max_examples=100, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck)
+)
 @given(VALUES, st.sampled_from([4, 40, 1 << 20]))
 def test_types_and_order_are_kept(value, size):
     assert typed(values.decode(values.encode(value))) == typed(value)
@@ -40,7 +53,9 @@ def test_a_large_value_is_taken_apart_at_any_depth():
     assert parts.join(split) == value
 
 
-@pytest.mark.parametrize("value", [defaultdict(int), IntEnum("E", "a").a, bytearray(1), {1: [object()]}])
+@pytest.mark.parametrize(
+    "value", [defaultdict(int), IntEnum("E", "a").a, bytearray(1), {1: [object()]}]
+)
 def test_what_would_come_back_as_another_type_is_refused(value):
     with pytest.raises(TypeError, match="cannot replicate"):
         values.encode(value)

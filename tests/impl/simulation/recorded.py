@@ -16,9 +16,21 @@ from impl.simulation.workload import Workload
 class Recorded(Simulation):
     """A run that keeps the records of its events, with their times."""
 
-    def __init__(self, cluster: SimulatedCluster, workload: Workload = Workload(), faults: Iterable[Fault] = (), seed: int = 0) -> None:
+    def __init__(
+        self,
+        cluster: SimulatedCluster,
+        workload: Workload = Workload(),
+        faults: Iterable[Fault] = (),
+        seed: int = 0,
+    ) -> None:
         self.record: list[tuple[int, object]] = []
-        super().__init__(cluster, workload, faults, seed, observer=lambda event: self.record.append((self.now, event)))
+        super().__init__(
+            cluster,
+            workload,
+            faults,
+            seed,
+            observer=lambda event: self.record.append((self.now, event)),
+        )
 
     def digest(self) -> str:
         """Of all events of hosts and all operations of clients, with their times."""
@@ -29,7 +41,9 @@ class Recorded(Simulation):
         return [time for time, event in self.record if type(event) is kind and event.host == host]
 
 
-def under_faults(protocol: str, model: str, seed: int, nodes: int = 3, time: int = 4 * SECOND) -> Recorded:
+def under_faults(
+    protocol: str, model: str, seed: int, nodes: int = 3, time: int = 4 * SECOND
+) -> Recorded:
     """A run with all kinds of faults, which end before it does."""
     cluster = draw_cluster(seed, protocol, nodes)
     run = Recorded(cluster, Workload(object=model), draw_faults(seed, cluster.ids, time), seed)

@@ -32,7 +32,9 @@ def verdict(run: Simulation, model: str, folder: Path) -> str:
     file = folder / f"{run.seed}.ndjson"
     file.write_text(to_text(run.history), encoding="utf-8")
     name = "register" if model == "decree" else model
-    return check_history(read_history(file, "ionian", MODELS[name]), MODELS[name], timeout=20).verdict
+    return check_history(
+        read_history(file, "ionian", MODELS[name]), MODELS[name], timeout=20
+    ).verdict
 
 
 def under_faults(protocol: str, model: str, seed: int, time: int = 8 * SECOND) -> Simulation:
@@ -44,7 +46,13 @@ def under_faults(protocol: str, model: str, seed: int, time: int = 8 * SECOND) -
     return run
 
 
-PROTOCOLS = [("raft", "register"), ("raft", "kv"), ("multi-paxos", "register"), ("multi-paxos", "kv"), ("paxos", "decree")]
+PROTOCOLS = [
+    ("raft", "register"),
+    ("raft", "kv"),
+    ("multi-paxos", "register"),
+    ("multi-paxos", "kv"),
+    ("paxos", "decree"),
+]
 
 
 @pytest.mark.slow
@@ -115,13 +123,55 @@ def forgets_votes(storage, write):
 
 BUGS = {
     "Raft: reads without confirmation": (reads, "_begin", unconfirmed_read, "raft", "register"),
-    "Raft: votes for candidates whose log is behind": (Log, "is_up_to_date", any_log_is_up_to_date, "raft", "register"),
-    "Raft: a minority commits": (replication, "advance_commit", committed_by_one_too_few, "raft", "kv"),
-    "Raft: a command asked for twice is carried out twice": (Sessions, "apply", no_sessions, "raft", "kv"),
-    "Multi-Paxos: a new leader ignores what may be chosen": (Candidacy, "open_commands", nothing_is_open, "multi-paxos", "register"),
-    "Multi-Paxos: reads from the host's own state": (MultiPaxosHost, "read", local_read, "multi-paxos", "kv"),
-    "Multi-Paxos: reads up to what one node has voted for": (QuorumReads, "begin", ask_nobody, "multi-paxos", "register"),
-    "Paxos: a proposer ignores earlier votes": (paxos.Proposer, "_adopt", own_value, "paxos", "decree"),
+    "Raft: votes for candidates whose log is behind": (
+        Log,
+        "is_up_to_date",
+        any_log_is_up_to_date,
+        "raft",
+        "register",
+    ),
+    "Raft: a minority commits": (
+        replication,
+        "advance_commit",
+        committed_by_one_too_few,
+        "raft",
+        "kv",
+    ),
+    "Raft: a command asked for twice is carried out twice": (
+        Sessions,
+        "apply",
+        no_sessions,
+        "raft",
+        "kv",
+    ),
+    "Multi-Paxos: a new leader ignores what may be chosen": (
+        Candidacy,
+        "open_commands",
+        nothing_is_open,
+        "multi-paxos",
+        "register",
+    ),
+    "Multi-Paxos: reads from the host's own state": (
+        MultiPaxosHost,
+        "read",
+        local_read,
+        "multi-paxos",
+        "kv",
+    ),
+    "Multi-Paxos: reads up to what one node has voted for": (
+        QuorumReads,
+        "begin",
+        ask_nobody,
+        "multi-paxos",
+        "register",
+    ),
+    "Paxos: a proposer ignores earlier votes": (
+        paxos.Proposer,
+        "_adopt",
+        own_value,
+        "paxos",
+        "decree",
+    ),
     "Paxos: acceptors keep nothing on disk": (paxos_host, "_put", forgets_votes, "paxos", "decree"),
 }
 TRIES = 12
@@ -132,7 +182,10 @@ TRIES = 12
 def test_a_planted_bug_is_seen_by_clients(bug, monkeypatch, tmp_path):
     place, name, replacement, protocol, model = BUGS[bug]
     monkeypatch.setattr(place, name, replacement)
-    assert any(verdict(under_faults(protocol, model, seed), model, tmp_path) == "not_linearizable" for seed in range(TRIES))
+    assert any(
+        verdict(under_faults(protocol, model, seed), model, tmp_path) == "not_linearizable"
+        for seed in range(TRIES)
+    )
 
 
 # --- Planted bugs that take a scenario
@@ -142,8 +195,16 @@ def elections_after_outages(seed: int) -> Simulation:
     """All hosts come back at once and stand for election at about the same time, while one of them crashes again and again."""
     outages = range(200_000, 6 * SECOND, 200_000)
     faults = [Crash(at, at + 500, (1, 2, 3)) for at in outages]
-    faults += [Crash(at + after, at + after + 500, (3,)) for at in outages for after in range(24_000, 100_000, 8_000)]
-    cluster = SimulatedCluster(link=Link(Exponential(500, 5_000)), tick=5_000, settings={"pre_vote": False, "check_quorum": False, "election_ticks": 4})
+    faults += [
+        Crash(at + after, at + after + 500, (3,))
+        for at in outages
+        for after in range(24_000, 100_000, 8_000)
+    ]
+    cluster = SimulatedCluster(
+        link=Link(Exponential(500, 5_000)),
+        tick=5_000,
+        settings={"pre_vote": False, "check_quorum": False, "election_ticks": 4},
+    )
     run = Simulation(cluster, Workload(think=Exponential(0, 5_000)), faults, seed)
     run.run(6 * SECOND)
     run.settle(SECOND)
@@ -153,18 +214,29 @@ def elections_after_outages(seed: int) -> Simulation:
 def outages_with_slow_disks(protocol: str, seed: int) -> Simulation:
     """All hosts crash while they write."""
     faults = [Crash(at, at + 1_000, (1, 2, 3)) for at in range(SECOND, 8 * SECOND, 400_000)]
-    run = Simulation(SimulatedCluster(protocol, disk=Exponential(5_000, 10_000)), Workload(think=Exponential(0, 2_000)), faults, seed)
+    run = Simulation(
+        SimulatedCluster(protocol, disk=Exponential(5_000, 10_000)),
+        Workload(think=Exponential(0, 2_000)),
+        faults,
+        seed,
+    )
     run.run(8 * SECOND)
     run.settle(SECOND)
     return run
 
 
 def scenario_finds(scenario, folder) -> bool:
-    return any(verdict(scenario(seed), "register", folder) == "not_linearizable" for seed in range(TRIES))
+    return any(
+        verdict(scenario(seed), "register", folder) == "not_linearizable" for seed in range(TRIES)
+    )
 
 
 def test_correct_clusters_come_through_the_scenarios(tmp_path):
-    for run in (elections_after_outages(4), outages_with_slow_disks("raft", 0), outages_with_slow_disks("multi-paxos", 0)):
+    for run in (
+        elections_after_outages(4),
+        outages_with_slow_disks("raft", 0),
+        outages_with_slow_disks("multi-paxos", 0),
+    ):
         assert run.refused == []
         assert verdict(run, "register", tmp_path) == "linearizable"
 
@@ -182,14 +254,21 @@ def test_a_vote_that_is_not_persisted_lets_two_lead_a_term(monkeypatch, tmp_path
     assert scenario_finds(elections_after_outages, tmp_path)
 
 
-@pytest.mark.parametrize(("protocol", "node", "acknowledgement"), [("raft", raft.Raft, AppendReply), ("multi-paxos", multi_paxos.Node, Accepted)])
-def test_what_is_acknowledged_before_it_is_written_gets_lost(protocol, node, acknowledgement, monkeypatch, tmp_path):
+@pytest.mark.parametrize(
+    ("protocol", "node", "acknowledgement"),
+    [("raft", raft.Raft, AppendReply), ("multi-paxos", multi_paxos.Node, Accepted)],
+)
+def test_what_is_acknowledged_before_it_is_written_gets_lost(
+    protocol, node, acknowledgement, monkeypatch, tmp_path
+):
     correct = node.ready
 
     def hasty(self):
         ready = correct(self)
         ready.messages += [m for m in ready.messages_after_write if isinstance(m, acknowledgement)]
-        ready.messages_after_write = [m for m in ready.messages_after_write if not isinstance(m, acknowledgement)]
+        ready.messages_after_write = [
+            m for m in ready.messages_after_write if not isinstance(m, acknowledgement)
+        ]
         return ready
 
     monkeypatch.setattr(node, "ready", hasty)

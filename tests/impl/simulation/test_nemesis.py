@@ -22,17 +22,35 @@ def test_all_has_ended_when_the_run_ends():
     schedule = draw_faults(7, HOSTS, 10 * SECOND)
     assert schedule
     assert all(0 < fault.at < 10 * SECOND for fault in schedule)
-    assert all(fault.at <= fault.until <= 10 * SECOND for fault in schedule if isinstance(fault, LastingFault))
+    assert all(
+        fault.at <= fault.until <= 10 * SECOND
+        for fault in schedule
+        if isinstance(fault, LastingFault)
+    )
 
 
 def test_schedules_differ_in_the_kinds_that_they_have():
-    kinds = [{type(fault).__name__ for fault in draw_faults(seed, HOSTS, 10 * SECOND)} for seed in range(20)]
+    kinds = [
+        {type(fault).__name__ for fault in draw_faults(seed, HOSTS, 10 * SECOND)}
+        for seed in range(20)
+    ]
     assert len({*map(frozenset, kinds)}) > 10
 
 
 def test_every_kind_is_drawn():
-    kinds = {type(fault).__name__ for seed in range(20) for fault in draw_faults(seed, HOSTS, SECOND)}
-    assert kinds == {"Crash", "Partition", "OneWay", "Unreliable", "SlowDisk", "Drift", "Transfer", "Compact"}
+    kinds = {
+        type(fault).__name__ for seed in range(20) for fault in draw_faults(seed, HOSTS, SECOND)
+    }
+    assert kinds == {
+        "Crash",
+        "Partition",
+        "OneWay",
+        "Unreliable",
+        "SlowDisk",
+        "Drift",
+        "Transfer",
+        "Compact",
+    }
 
 
 @pytest.mark.parametrize("kind", KINDS)
@@ -63,11 +81,16 @@ def test_a_single_host_has_faults_too():
 
 
 def test_at_the_end_a_minority_may_be_down():
-    down = [sum((fault.hosts for fault in draw_outage(seed, HOSTS, SECOND, 2 * SECOND)), ()) for seed in range(20)]
+    down = [
+        sum((fault.hosts for fault in draw_outage(seed, HOSTS, SECOND, 2 * SECOND)), ())
+        for seed in range(20)
+    ]
     assert {*map(len, down)} == {0, 1, 2}
     assert draw_outage(7, (1, 2), SECOND, 2 * SECOND) == ()
 
 
 def test_an_unknown_kind_is_refused():
-    with pytest.raises(ValueError, match="unknown kind of fault 'earthquake'; the kinds are crash, "):
+    with pytest.raises(
+        ValueError, match="unknown kind of fault 'earthquake'; the kinds are crash, "
+    ):
         draw_faults(7, HOSTS, SECOND, ["earthquake"])

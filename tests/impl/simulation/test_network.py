@@ -41,7 +41,11 @@ def test_a_cut_link_delivers_nothing():
 def test_loss_and_duplication_have_their_chances():
     found = arrivals(Link(Constant(5), loss=0.2, duplication=0.5))
     counts = {n: sum(len(a) == n for a in found) / len(found) for n in (0, 1, 2)}
-    assert counts == {0: pytest.approx(0.2, abs=0.02), 1: pytest.approx(0.4, abs=0.02), 2: pytest.approx(0.4, abs=0.02)}
+    assert counts == {
+        0: pytest.approx(0.2, abs=0.02),
+        1: pytest.approx(0.4, abs=0.02),
+        2: pytest.approx(0.4, abs=0.02),
+    }
 
 
 def test_a_detour_is_overtaken():

@@ -16,7 +16,16 @@ from impl.host import events
 from impl.host.raft_host import RaftHost
 from impl.raft import MessageError, Role
 from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.faults import Compact, Crash, Drift, OneWay, Partition, SlowDisk, Transfer, Unreliable
+from impl.simulation.faults import (
+    Compact,
+    Crash,
+    Drift,
+    OneWay,
+    Partition,
+    SlowDisk,
+    Transfer,
+    Unreliable,
+)
 from impl.simulation.latency import MILLISECOND, SECOND, Constant
 from impl.simulation.network import Link
 from impl.simulation.simulation import Simulation
@@ -29,7 +38,9 @@ ROOT = Path(__file__).parents[3]
 
 
 def digests(seed):
-    return [under_faults(protocol, model, seed, time=SECOND).digest() for protocol, model in PROTOCOLS]
+    return [
+        under_faults(protocol, model, seed, time=SECOND).digest() for protocol, model in PROTOCOLS
+    ]
 
 
 @pytest.mark.slow
@@ -37,7 +48,14 @@ def digests(seed):
 def test_a_seed_replays_a_run_exactly_in_every_process(hash_seed):
     code = "from tests.impl.simulation.test_simulation import digests; print(digests(7))"
     environment = os.environ | {"PYTHONHASHSEED": hash_seed, "PYTHONPATH": str(ROOT)}
-    other = subprocess.run([sys.executable, "-c", code], cwd=ROOT, env=environment, capture_output=True, text=True, check=True)
+    other = subprocess.run(
+        [sys.executable, "-c", code],
+        cwd=ROOT,
+        env=environment,
+        capture_output=True,
+        text=True,
+        check=True,
+    )
     assert other.stdout.strip() == str(digests(7))
 
 
@@ -47,7 +65,11 @@ def test_another_seed_gives_another_run():
 
 def leader(run: Simulation) -> int:
     """Who leads, of the newest term."""
-    leaders = [host for host in run.hosts.values() if host.node is not None and host.node.role is Role.LEADER]
+    leaders = [
+        host
+        for host in run.hosts.values()
+        if host.node is not None and host.node.role is Role.LEADER
+    ]
     return max(leaders, key=lambda host: host.node.current_term).id
 
 
@@ -57,13 +79,20 @@ EXACT = SimulatedCluster(link=Link(Constant(1_000)), disk=Constant(300))
 
 def test_without_jitter_a_commit_takes_exactly_a_round_trip_and_a_write():
     """The leader's own write is over before the first answer comes (dissertation, section 10.2.1)."""
-    run = Recorded(EXACT, Workload(object="kv", clients=1, reads=0, link=Constant(0), think=Constant(20_000)))
+    run = Recorded(
+        EXACT, Workload(object="kv", clients=1, reads=0, link=Constant(0), think=Constant(20_000))
+    )
     run.run(2 * SECOND)
     run.settle(SECOND)
     steady = [operation for operation in run.history if operation.invoked > SECOND]
     round_trip = 1_000 + 300 + 1_000
-    elsewhere = 1_000 + round_trip + 1_000  # by way of the leader, and back with the news of the commit
-    assert {operation.returned - operation.invoked for operation in steady} == {round_trip, elsewhere}
+    elsewhere = (
+        1_000 + round_trip + 1_000
+    )  # by way of the leader, and back with the news of the commit
+    assert {operation.returned - operation.invoked for operation in steady} == {
+        round_trip,
+        elsewhere,
+    }
 
 
 def test_ticks_come_at_their_interval():
@@ -71,29 +100,47 @@ def test_ticks_come_at_their_interval():
     run.run(SECOND)
     times = run.times(events.Tick, 1)
     assert {b - a for a, b in pairwise(times)} == {10 * MILLISECOND}
-    assert len({run.times(events.Tick, n)[0] for n in (1, 2, 3)}) == 3, "the clocks do not tick in step"
+    assert len({run.times(events.Tick, n)[0] for n in (1, 2, 3)}) == 3, (
+        "the clocks do not tick in step"
+    )
 
 
 def test_clocks_may_drift():
     run = Recorded(SimulatedCluster(clocks={2: 1.5}), IDLE, [Drift(SECOND, 2 * SECOND, 3, 0.25)])
     run.run(3 * SECOND)
-    assert [len(run.times(events.Tick, n)) for n in (1, 2, 3)] == [300, 200, pytest.approx(200 + 400, abs=2)]
+    assert [len(run.times(events.Tick, n)) for n in (1, 2, 3)] == [
+        300,
+        200,
+        pytest.approx(200 + 400, abs=2),
+    ]
 
 
 def test_a_partition_separates_its_side_from_the_others_and_ends():
     run = Recorded(EXACT, IDLE, [Partition(SECOND, 2 * SECOND, (1,))])
     run.run(3 * SECOND)
-    senders = {(e.message.sender, e.host) for time, e in run.record if type(e) is events.Deliver and SECOND + 1_000 < time < 2 * SECOND}
+    senders = {
+        (e.message.sender, e.host)
+        for time, e in run.record
+        if type(e) is events.Deliver and SECOND + 1_000 < time < 2 * SECOND
+    }
     assert not {way for way in senders if 1 in way}
     assert {(2, 3), (3, 2)} <= senders
-    after = {(e.message.sender, e.host) for time, e in run.record if type(e) is events.Deliver and time > 2 * SECOND + 1_000}
+    after = {
+        (e.message.sender, e.host)
+        for time, e in run.record
+        if type(e) is events.Deliver and time > 2 * SECOND + 1_000
+    }
     assert {way for way in after if 1 in way}
 
 
 def test_a_one_way_partition_lets_the_others_be_heard():
     run = Recorded(EXACT, IDLE, [OneWay(SECOND, 2 * SECOND, (1,))])
     run.run(2 * SECOND)
-    during = {(e.message.sender, e.host) for time, e in run.record if type(e) is events.Deliver and time > SECOND + 1_000}
+    during = {
+        (e.message.sender, e.host)
+        for time, e in run.record
+        if type(e) is events.Deliver and time > SECOND + 1_000
+    }
     assert {way for way in during if way[1] == 1}
     assert not {way for way in during if way[0] == 1}
 
@@ -101,7 +148,12 @@ def test_a_one_way_partition_lets_the_others_be_heard():
 def test_an_unreliable_network_loses_and_duplicates():
     run = Recorded(EXACT, IDLE, [Unreliable(0, SECOND, loss=0.2, duplication=0.3, reordering=0.1)])
     run.run(SECOND)
-    sent = Counter(id(m) for _, e in run.record if type(e) in (events.BeginWrite, events.FinishWrite) for m in e.messages)
+    sent = Counter(
+        id(m)
+        for _, e in run.record
+        if type(e) in (events.BeginWrite, events.FinishWrite)
+        for m in e.messages
+    )
     received = Counter(id(e.message) for _, e in run.record if type(e) is events.Deliver)
     assert len(received) < len(sent)
     assert max(received.values()) == 2
@@ -123,13 +175,21 @@ def test_a_slow_disk_takes_its_time():
 def test_a_write_does_not_stay_slow_when_the_disk_is_fast_again():
     """Two faults together would hold it for 30 s."""
     slow = [SlowDisk(SECOND, 2 * SECOND, 1, factor) for factor in (1_000.0, 100.0)]
-    run = Recorded(SimulatedCluster(nodes=1, disk=Constant(300)), Workload(clients=3, reads=0), slow)
+    run = Recorded(
+        SimulatedCluster(nodes=1, disk=Constant(300)), Workload(clients=3, reads=0), slow
+    )
     run.run(3 * SECOND)
-    assert next(time for time in run.times(events.FinishWrite, 1) if time > SECOND + 300) == pytest.approx(2 * SECOND, abs=301)
+    assert next(
+        time for time in run.times(events.FinishWrite, 1) if time > SECOND + 300
+    ) == pytest.approx(2 * SECOND, abs=301)
 
 
 def test_a_cluster_serves_its_clients_when_a_majority_is_up():
-    run = Recorded(EXACT, Workload(clients=2), [Crash(SECOND, 9 * SECOND, (1,)), Crash(3 * SECOND, 9 * SECOND, (2,))])
+    run = Recorded(
+        EXACT,
+        Workload(clients=2),
+        [Crash(SECOND, 9 * SECOND, (1,)), Crash(3 * SECOND, 9 * SECOND, (2,))],
+    )
     run.run(SECOND)
     assert run.serves_clients(2 * SECOND)
     assert run.now < 3 * SECOND
@@ -148,11 +208,18 @@ def test_a_host_that_crashed_comes_back_with_its_disk():
     run.run(3 * SECOND)
     assert run.hosts[1].node.current_term >= term
     assert run.hosts[1].node.log.last_index > entries
-    assert [type(e) for _, e in run.record if type(e) in (events.Crash, events.Restart)] == [events.Crash, events.Restart]
+    assert [type(e) for _, e in run.record if type(e) in (events.Crash, events.Restart)] == [
+        events.Crash,
+        events.Restart,
+    ]
 
 
 def test_a_torn_write_leaves_its_beginning():
-    run = Recorded(EXACT, Workload(clients=10, think=Constant(1_000)), [Crash(SECOND, 2 * SECOND, (1, 2, 3), surviving=1)])
+    run = Recorded(
+        EXACT,
+        Workload(clients=10, think=Constant(1_000)),
+        [Crash(SECOND, 2 * SECOND, (1, 2, 3), surviving=1)],
+    )
     run.run(2 * SECOND)
     assert [e.surviving for _, e in run.record if type(e) is events.Crash] == [1, 1, 1]
     for host in (1, 2, 3):
@@ -176,7 +243,9 @@ def test_a_follower_that_missed_what_was_compacted_gets_a_snapshot():
     run.run(3 * SECOND)
     run.settle(SECOND)
     assert run.hosts[1].disk.storage.snapshot() is not None
-    assert any(type(e) is events.ReportSnapshot and e.follower == 1 and e.delivered for _, e in run.record)
+    assert any(
+        type(e) is events.ReportSnapshot and e.follower == 1 and e.delivered for _, e in run.record
+    )
     assert len({host.machine.snapshot() for host in run.hosts.values()}) == 1
 
 
@@ -194,34 +263,63 @@ def test_when_all_faults_have_ended_all_hosts_get_to_one_state(protocol, model, 
 def test_an_operation_that_nobody_answers_is_unknown():
     run = Recorded(EXACT, Workload(clients=2), [Crash(SECOND, 4 * SECOND, (1, 2, 3))])
     run.run(4 * SECOND)
-    assert "unknown" in {operation.outcome for operation in run.history if SECOND < operation.invoked < 2 * SECOND}
-    assert "fail" not in {operation.outcome for operation in run.history if SECOND < operation.invoked < 2 * SECOND}
+    assert "unknown" in {
+        operation.outcome for operation in run.history if SECOND < operation.invoked < 2 * SECOND
+    }
+    assert "fail" not in {
+        operation.outcome for operation in run.history if SECOND < operation.invoked < 2 * SECOND
+    }
 
 
 def test_an_operation_that_all_refuse_has_failed():
     """Hosts that find no leader refuse; what they refused never happens."""
-    run = Recorded(EXACT, Workload(clients=2), [Partition(0, 3 * SECOND, (1,)), Partition(0, 3 * SECOND, (2,))])
+    run = Recorded(
+        EXACT, Workload(clients=2), [Partition(0, 3 * SECOND, (1,)), Partition(0, 3 * SECOND, (2,))]
+    )
     run.run(3 * SECOND)
-    assert {operation.outcome for operation in run.history if operation.invoked < SECOND} == {"fail"}
+    assert {operation.outcome for operation in run.history if operation.invoked < SECOND} == {
+        "fail"
+    }
 
 
 def test_a_crash_that_waits_for_a_write_ends_with_its_fault():
     """A host that is cut off writes nothing, and later it must not crash for good."""
-    run = Recorded(EXACT, Workload(clients=2), [Partition(SECOND, 2 * SECOND, (3,)), Crash(int(1.1 * SECOND), int(1.9 * SECOND), (3,), surviving=0)])
+    run = Recorded(
+        EXACT,
+        Workload(clients=2),
+        [
+            Partition(SECOND, 2 * SECOND, (3,)),
+            Crash(int(1.1 * SECOND), int(1.9 * SECOND), (3,), surviving=0),
+        ],
+    )
     run.run(4 * SECOND)
     assert run.hosts[3].node is not None
     assert run.hosts[3].applied_index > run.hosts[1].applied_index - 20
 
 
 def test_that_an_earlier_operation_was_taken_does_not_matter_then():
-    run = Recorded(EXACT, Workload(clients=2), [Partition(SECOND, 5 * SECOND, (1,)), Partition(SECOND, 5 * SECOND, (2,))])
+    run = Recorded(
+        EXACT,
+        Workload(clients=2),
+        [Partition(SECOND, 5 * SECOND, (1,)), Partition(SECOND, 5 * SECOND, (2,))],
+    )
     run.run(5 * SECOND)
-    assert {operation.outcome for operation in run.history if operation.invoked < SECOND // 2} >= {"ok"}
-    assert {operation.outcome for operation in run.history if 3 * SECOND < operation.invoked < 3.5 * SECOND} == {"fail"}
+    assert {operation.outcome for operation in run.history if operation.invoked < SECOND // 2} >= {
+        "ok"
+    }
+    assert {
+        operation.outcome
+        for operation in run.history
+        if 3 * SECOND < operation.invoked < 3.5 * SECOND
+    } == {"fail"}
 
 
 def test_a_client_asks_again_with_the_same_number():
-    run = Recorded(EXACT, Workload(object="kv", clients=2, reads=0), [OneWay(SECOND, int(1.5 * SECOND), (1,)), OneWay(2 * SECOND, int(2.5 * SECOND), (2,))])
+    run = Recorded(
+        EXACT,
+        Workload(object="kv", clients=2, reads=0),
+        [OneWay(SECOND, int(1.5 * SECOND), (1,)), OneWay(2 * SECOND, int(2.5 * SECOND), (2,))],
+    )
     run.run(3 * SECOND)
     asked = Counter(e.command for _, e in run.record if type(e) is events.Propose)
     assert max(asked.values()) > 1
@@ -231,7 +329,10 @@ def test_a_client_asks_again_with_the_same_number():
 
 def test_another_workload_meets_the_same_network():
     """Each part draws from a source of its own."""
-    idle, busy = Recorded(SimulatedCluster(), IDLE), Recorded(SimulatedCluster(), Workload(think=Constant(SECOND)))
+    idle, busy = (
+        Recorded(SimulatedCluster(), IDLE),
+        Recorded(SimulatedCluster(), Workload(think=Constant(SECOND))),
+    )
     idle.run(SECOND - 1)
     busy.run(SECOND - 1)
     assert idle.record == busy.record
@@ -239,7 +340,9 @@ def test_another_workload_meets_the_same_network():
 
 def test_a_tracer_sees_the_nodes():
     seen = Counter()
-    run = Simulation(SimulatedCluster(), tracer=lambda event, node, detail: seen.update([event.name]))
+    run = Simulation(
+        SimulatedCluster(), tracer=lambda event, node, detail: seen.update([event.name])
+    )
     run.run(SECOND)
     assert set(seen) == {"START", "RECEIVE", "DONE", "READY", "PERSISTED"}
     with pytest.raises(ValueError, match="multi-paxos has no trace events"):
@@ -247,7 +350,9 @@ def test_a_tracer_sees_the_nodes():
 
 
 def test_an_unknown_protocol_is_refused():
-    with pytest.raises(ValueError, match="unknown protocol 'zab'; the protocols are raft, multi-paxos, paxos"):
+    with pytest.raises(
+        ValueError, match="unknown protocol 'zab'; the protocols are raft, multi-paxos, paxos"
+    ):
         Simulation(SimulatedCluster("zab"))
 
 
@@ -272,4 +377,6 @@ def test_an_error_names_the_event(monkeypatch):
     monkeypatch.setattr(RaftHost, "tick", fail)
     with pytest.raises(ZeroDivisionError) as caught:
         run.run(SECOND)
-    assert re.search(r"at \d+ µs \(event 1, seed 3\), while n\d handled None", caught.value.__notes__[0])
+    assert re.search(
+        r"at \d+ µs \(event 1, seed 3\), while n\d handled None", caught.value.__notes__[0]
+    )

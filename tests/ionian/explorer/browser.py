@@ -44,7 +44,10 @@ def look(page: Any, picture: str = "", height: int = 720) -> None:
     """Check that a page fits a phone and a laptop. If IONIAN_PICTURES names a folder, save its picture there."""
     if picture and (folder := os.environ.get("IONIAN_PICTURES")):
         page.mouse.move(0, 0)
-        page.screenshot(path=Path(folder, f"{picture}.png"), clip={"x": 0, "y": 0, "width": 1280, "height": height})
+        page.screenshot(
+            path=Path(folder, f"{picture}.png"),
+            clip={"x": 0, "y": 0, "width": 1280, "height": height},
+        )
     for width in (390, 1280):
         page.set_viewport_size({"width": width, "height": 720})
         page.wait_for_function("width => innerWidth === width", arg=width)

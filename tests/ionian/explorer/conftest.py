@@ -27,7 +27,9 @@ def explore() -> Iterator[Callable[..., str]]:
         if arguments not in started:
             environment = {**os.environ, "PYTHONPATH": str(ROOT), "PYTHONUNBUFFERED": "1"}
             command = [sys.executable, "-m", "ionian", *arguments]
-            process = subprocess.Popen(command, cwd=ROOT, env=environment, stdout=subprocess.PIPE, text=True)
+            process = subprocess.Popen(
+                command, cwd=ROOT, env=environment, stdout=subprocess.PIPE, text=True
+            )
             assert process.stdout is not None
             line = process.stdout.readline()
             found = re.search(r"http://\S+", line)
@@ -50,14 +52,18 @@ def raft(explore: Callable[..., str]) -> str:
 @pytest.fixture(scope="module")  # while Playwright runs, no other test can start an event loop
 def chromium() -> Iterator[Any]:
     """Debian's Chromium. Nothing is downloaded."""
-    found = next(filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None)
+    found = next(
+        filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None
+    )
     if found is None:
         pytest.skip("no Chromium on PATH; on Debian: apt-get install chromium")
     from playwright.sync_api import sync_playwright
 
     with sync_playwright() as playwright:
         # As root, Chromium starts only without its sandbox.
-        browser = playwright.chromium.launch(executable_path=found, chromium_sandbox=os.geteuid() != 0, timeout=PATIENCE)
+        browser = playwright.chromium.launch(
+            executable_path=found, chromium_sandbox=os.geteuid() != 0, timeout=PATIENCE
+        )
         yield browser
         browser.close()
 
@@ -70,8 +76,18 @@ def page(chromium: Any, request: pytest.FixtureRequest) -> Iterator[Any]:
     window.set_default_timeout(PATIENCE)
     problems: list[str] = []
     window.on("pageerror", lambda error: problems.append(str(error)))
-    window.on("console", lambda message: problems.append(message.text) if message.type == "error" else None)
-    window.on("request", lambda request: problems.append(request.url) if not request.url.startswith(("http://127.0.0.1:", "data:", "file:")) else None)
+    window.on(
+        "console",
+        lambda message: problems.append(message.text) if message.type == "error" else None,
+    )
+    window.on(
+        "request",
+        lambda request: (
+            problems.append(request.url)
+            if not request.url.startswith(("http://127.0.0.1:", "data:", "file:"))
+            else None
+        ),
+    )
     yield window
     context.close()
     assert not problems

@@ -4,7 +4,20 @@ from __future__ import annotations
 
 import enum
 
-from ionian import Map, Option, Ordered, Protocol, Scope, Set, Sort, action, action_property, record, require, witness
+from ionian import (
+    Map,
+    Option,
+    Ordered,
+    Protocol,
+    Scope,
+    Set,
+    Sort,
+    action,
+    action_property,
+    record,
+    require,
+    witness,
+)
 
 
 class Client(Sort):
@@ -112,5 +125,8 @@ class FencedLock(Protocol):
 def draw(state: FencedLock) -> str:
     """The clients on a line of tokens, and the fence that keeps old tokens out."""
     fence = f'<rect width="{110 * int(state.fence)}" height="100%" fill="var(--bad-paper)"/>'
-    clients = (f'<text x="{110 * int(state.token[c]) + 8}" y="{20 * row}">{c}: token {state.token[c]}</text>' for row, c in enumerate(Client, 1))
+    clients = (
+        f'<text x="{110 * int(state.token[c]) + 8}" y="{20 * row}">{c}: token {state.token[c]}</text>'
+        for row, c in enumerate(Client, 1)
+    )
     return f'Tokens in the red area are too old.<svg width="100%" height="{20 * len(Client) + 10}" fill="currentColor">{fence}{"".join(clients)}</svg>'

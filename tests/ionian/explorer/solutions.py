@@ -5,7 +5,11 @@ from __future__ import annotations
 
 def election(node: str, voter: str, term: int) -> list[str]:
     """A whole election, from the first message on."""
-    return [f"{node} → {voter} RequestVote, term {term}", f"{voter} → {node} vote granted, term {term}", f"{node} WINS the election of term {term}"]
+    return [
+        f"{node} → {voter} RequestVote, term {term}",
+        f"{voter} → {node} vote granted, term {term}",
+        f"{node} WINS the election of term {term}",
+    ]
 
 
 SOLUTIONS = [
@@ -17,13 +21,31 @@ SOLUTIONS = [
         "n2 → n1 has entries up to 1",
         "n1 COMMITS entry 1: v1 (term 1)",
     ],
-    ["n1 stands for election in term 1", "n2 stands for election in term 1", *election("n1", "n3", 1), *election("n2", "n3", 1)],
+    [
+        "n1 stands for election in term 1",
+        "n2 stands for election in term 1",
+        *election("n1", "n3", 1),
+        *election("n2", "n3", 1),
+    ],
     ["n2 restarts", "n2 stands for election in term 1", *election("n2", "n3", 1)],
-    ["n1 stands for election in term 1", "n2 stands for election in term 1", "n1 WINS the election of term 1", "n2 WINS the election of term 1"],
-    ["n2 → n1 vote granted, term 1", "n1 WINS the election of term 2", "n2 stands for election in term 2", *election("n2", "n3", 2)],
+    [
+        "n1 stands for election in term 1",
+        "n2 stands for election in term 1",
+        "n1 WINS the election of term 1",
+        "n2 WINS the election of term 1",
+    ],
+    [
+        "n2 → n1 vote granted, term 1",
+        "n1 WINS the election of term 2",
+        "n2 stands for election in term 2",
+        *election("n2", "n3", 2),
+    ],
     ["client → n1 v1 (term 1)", "n1 COMMITS entry 1: v1 (term 1)"],
     ["n2 stands for election in term 2", *election("n2", "n3", 2)],
-    ["n2 sends AppendEntries: no entries (peer n1, last 0)", "n2 → n1 AppendEntries, term 2: no entries"],
+    [
+        "n2 sends AppendEntries: no entries (peer n1, last 0)",
+        "n2 → n1 AppendEntries, term 2: no entries",
+    ],
     [
         "n1 sends AppendEntries: v1",
         "n1 → n3 AppendEntries, term 3: v1",

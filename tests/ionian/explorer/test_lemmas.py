@@ -44,7 +44,11 @@ def solved(number):
 )
 def test_the_first_false_lemma_of_a_level(number, name, step):
     behaviours, address = solved(number)
-    protocol, trace, lemmas = behaviours.protocol(address), behaviours.trace(address), Lemmas(Raft())
+    protocol, trace, lemmas = (
+        behaviours.protocol(address),
+        behaviours.trace(address),
+        Lemmas(Raft()),
+    )
     found = lemmas.first_false(protocol, trace)
     assert found.lemmas[0].name == name
     assert str(trace.steps[found.at - 1][0]).startswith(step)
@@ -96,7 +100,11 @@ class Lock(Protocol):
 
 
 def test_only_a_protocol_with_a_proof_has_lemmas():
-    assert [Lemmas(protocol).exist for protocol in (Raft(), Lock(), Consensus())] == [True, True, False]
+    assert [Lemmas(protocol).exist for protocol in (Raft(), Lock(), Consensus())] == [
+        True,
+        True,
+        False,
+    ]
 
 
 @pytest.mark.slow
@@ -109,7 +117,10 @@ def test_the_lemmas_of_a_users_spec(explore, page):
     for node in ("n1", "n2"):
         follow(page.locator("a.step", has_text=f"take(n={node})"))
     assert page.locator(".violated h2").all_inner_texts() == ["Broken: mutex"]
-    assert re.search(r"after step 2 .*: one_grant. One node is in granted <b>at most</b>.", page.locator(".first-false").inner_text())
+    assert re.search(
+        r"after step 2 .*: one_grant. One node is in granted <b>at most</b>.",
+        page.locator(".first-false").inner_text(),
+    )
     follow(page.locator(".first-false").get_by_role("link", name="one_grant"))
     assert page.locator(":target b").inner_text() == "One node is in granted <b>at most</b>."
     follow(page.get_by_role("link", name="Rules"))

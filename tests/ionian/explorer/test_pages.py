@@ -33,8 +33,17 @@ def test_only_its_own_name_is_answered(raft: str) -> None:
     assert fetched(url)[0] == 200
     assert fetched(url, Host=own.replace("127.0.0.1", "localhost"))[0] == 200
     assert fetched(url, Origin=f"http://{own}")[0] == 200
-    for headers in ({"Host": "evil.example"}, {"Host": "10.0.0.1"}, {"Host": "["}, {"Origin": "http://evil.example"}, {"Origin": "null"}):
-        assert fetched(url, **headers) == (403, "This server answers only pages of its own address.\n")
+    for headers in (
+        {"Host": "evil.example"},
+        {"Host": "10.0.0.1"},
+        {"Host": "["},
+        {"Origin": "http://evil.example"},
+        {"Origin": "null"},
+    ):
+        assert fetched(url, **headers) == (
+            403,
+            "This server answers only pages of its own address.\n",
+        )
 
 
 @pytest.mark.slow
@@ -60,7 +69,9 @@ def test_a_wrong_address_says_what_is_wrong(raft: str) -> None:
     assert "open the same file" in fetched(f"{url}file/0")[1]
     assert "does not return to the state" in fetched(f"{url}Raft?path=a0&loop=0")[1]
     assert "the most are 2,000" in fetched(f"{url}Raft?path={'a0' * 5_000}")[1]
-    with suppress(ConnectionError, urllib.error.URLError):  # the server may hang up before it has read the rest
+    with suppress(
+        ConnectionError, urllib.error.URLError
+    ):  # the server may hang up before it has read the rest
         assert fetched(f"{url}Raft?path={'a0' * 50_000}")[0] in (400, 431)
 
 
@@ -126,7 +137,9 @@ def test_steps_are_taken_with_the_keyboard_alone(raft: str, page: Any) -> None:
     assert page.evaluate("document.activeElement.closest('section').id") == "n2"
 
 
-@pytest.mark.parametrize("page", [{"java_script_enabled": False}], indirect=True, ids=["without scripts"])
+@pytest.mark.parametrize(
+    "page", [{"java_script_enabled": False}], indirect=True, ids=["without scripts"]
+)
 def test_a_link_is_a_state(raft: str, page: Any) -> None:
     page.goto(f"{raft}/Raft?path=a0b1c0d0")
     assert page.locator(".badge").all_inner_texts() == ["leader", "follower", "follower"]
@@ -156,11 +169,18 @@ def test_a_step_shows_within_100_ms(raft: str, page: Any) -> None:
 
     def spent() -> float:
         page.evaluate("new Promise((done) => requestAnimationFrame(() => setTimeout(done)))")
-        return sum(server.cpu_times()[:2]) + next(m["value"] for m in tools.send("Performance.getMetrics")["metrics"] if m["name"] == "TaskDuration")
+        return sum(server.cpu_times()[:2]) + next(
+            m["value"]
+            for m in tools.send("Performance.getMetrics")["metrics"]
+            if m["name"] == "TaskDuration"
+        )
 
     chance, times = random.Random(0), []
     while len(times) < 60:
-        steps, before = page.locator("a.step").all() or [page.get_by_role("link", name="Start", exact=True)], spent()
+        steps, before = (
+            page.locator("a.step").all() or [page.get_by_role("link", name="Start", exact=True)],
+            spent(),
+        )
         with page.expect_navigation():
             chance.choice(steps).dispatch_event("click")
         times.append(1000 * (spent() - before))

@@ -14,7 +14,12 @@ def test_the_first_level_leads_to_the_second(raft: str, page: Any) -> None:
     page.goto(f"{raft}/Raft/play")
     assert page.get_by_role("heading", name="Elect a leader").is_visible()
     choose(page, *SOLUTIONS[0])
-    assert page.locator("dl > div", has_text="votes granted").locator("dd").inner_text().startswith("n1, n2 (now cleared)")
+    assert (
+        page.locator("dl > div", has_text="votes granted")
+        .locator("dd")
+        .inner_text()
+        .startswith("n1, n2 (now cleared)")
+    )
     follow(page.locator(".done").get_by_role("link", name="Next level: Save a value"))
     assert page.get_by_role("heading", name="Save a value").is_visible()
     # The level begins with a leader, and "Back" does not lead before that.
@@ -27,12 +32,22 @@ def test_the_first_level_leads_to_the_second(raft: str, page: Any) -> None:
 @pytest.mark.slow
 def test_two_leaders_are_possible_only_without_the_rule(raft: str, page: Any) -> None:
     page.goto(f"{raft}/Raft/play/3")
-    choose(page, "n1 stands for election in term 1", "n2 stands for election in term 1", "n1 → n3 RequestVote, term 1")
+    choose(
+        page,
+        "n1 stands for election in term 1",
+        "n2 stands for election in term 1",
+        "n1 → n3 RequestVote, term 1",
+    )
     assert page.locator("a.step", has_text="n2 → n3 RequestVote").count() == 0
     assert page.locator("#n3 .locked b").inner_text() == "n2 → n3 RequestVote, term 1"
     look(page, "play")
     page.locator(".refused summary", has_text="n3: ").click()
-    assert "Rule: vote once per term" in page.locator(".refused[open] li", has_text="A second vote in a term could elect a second leader.").inner_text()
+    assert (
+        "Rule: vote once per term"
+        in page.locator(
+            ".refused[open] li", has_text="A second vote in a term could elect a second leader."
+        ).inner_text()
+    )
     follow(page.get_by_role("button", name="Remove this rule"))
     assert page.locator("#n3 .unruly b").inner_text() == "n2 → n3 RequestVote, term 1"
     search(page, "Show me how")
@@ -53,11 +68,19 @@ def test_figure_8_is_found_and_its_link_is_shared(raft: str, page: Any) -> None:
     broken = page.url
     follow(page.get_by_role("link", name="End", exact=True))
     assert page.locator(".level.done").is_visible()
-    assert [entry.split() for entry in page.locator(".log li").all_inner_texts()] == [["term", "2", "v2"]] * 3
+    assert [entry.split() for entry in page.locator(".log li").all_inner_texts()] == [
+        ["term", "2", "v2"]
+    ] * 3
     page.goto(broken.replace("/play/10", ""))
     assert page.get_by_role("heading", name="Broken: leader completeness").is_visible()
-    assert "with the rule: not possible" in page.get_by_role("row", name="n1 COMMITS entry 1").inner_text()
-    assert page.locator(".causes b").all_inner_texts() == ["n1 COMMITS entry 1: v1 (term 1)", "n2 WINS the election of term 4"]
+    assert (
+        "with the rule: not possible"
+        in page.get_by_role("row", name="n1 COMMITS entry 1").inner_text()
+    )
+    assert page.locator(".causes b").all_inner_texts() == [
+        "n1 COMMITS entry 1: v1 (term 1)",
+        "n2 WINS the election of term 4",
+    ]
     look(page, "figure-8")
 
 

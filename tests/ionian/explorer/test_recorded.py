@@ -23,7 +23,10 @@ from spec.raft import Raft
 from tests.ionian.explorer.browser import choose, look, press, upload
 
 DATA = Path(__file__).parents[2] / "data"
-CONSUL, ETCD = DATA / "consul/stale-commit.ndjson.gz", DATA / "etcd/bad-leader-minority-line108.ndjson.gz"
+CONSUL, ETCD = (
+    DATA / "consul/stale-commit.ndjson.gz",
+    DATA / "etcd/bad-leader-minority-line108.ndjson.gz",
+)
 
 
 def opened(data: bytes) -> RecordedBehaviours:
@@ -54,7 +57,14 @@ def test_each_step_stands_beside_a_line_of_its_node(file: Path, invalid: int) ->
     for (step, _), event in zip(recording.trace.steps, recording.events, strict=True):
         line = json.loads(lines[int(event.place.removeprefix("line ")) - 1])
         # etcd does not log the end of a disk write. It shows when a message of that node arrives.
-        nodes = {line["node"]} if "node" in line else {line["event"]["nid"], step.action == "persist" and line["event"].get("msg", {}).get("from")}
+        nodes = (
+            {line["node"]}
+            if "node" in line
+            else {
+                line["event"]["nid"],
+                step.action == "persist" and line["event"].get("msg", {}).get("from"),
+            }
+        )
         assert recording.names[f"n{lanes.acting(step) + 1}"] in nodes
     branch_off(behaviours)
 
@@ -77,7 +87,9 @@ def test_every_recorded_trace_can_be_opened_and_left(file: Path) -> None:
     branch_off(behaviours)
 
 
-def test_a_refinement_run_is_opened(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_refinement_run_is_opened(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     monkeypatch.setattr(State, "send_after_write", State.send)
     file = tmp_path / "run.json"
     assert run(["refine", "impl", "raft", "--itf", str(file)]) == 1
@@ -90,7 +102,11 @@ def test_a_refinement_run_is_opened(tmp_path: Path, monkeypatch: pytest.MonkeyPa
     branch_off(behaviours)
     assert run(["replay", str(file)]) == 2
     assert "--open FILE" in capsys.readouterr().err
-    for old, new, message in (("deployed-raft", "evil.py", "must be one of"), ('"node": ', '"node": 99', "too large"), ('"events"', '"x"', "is damaged")):
+    for old, new, message in (
+        ("deployed-raft", "evil.py", "must be one of"),
+        ('"node": ', '"node": 99', "too large"),
+        ('"events"', '"x"', "is damaged"),
+    ):
         with pytest.raises(IonianError, match=message):
             opened(file.read_text().replace(old, new).encode())
 
@@ -104,6 +120,9 @@ def test_a_trace_is_opened_and_left_in_the_browser(raft: str, page: Any) -> None
     press(page, "ArrowLeft")
     assert "Line 121: step at b" in page.locator(".logged").inner_text()
     choose(page, "c stands for election in term 3")
-    assert page.get_by_role("region", name="c", exact=True).locator(".badge").inner_text() == "candidate"
+    assert (
+        page.get_by_role("region", name="c", exact=True).locator(".badge").inner_text()
+        == "candidate"
+    )
     assert page.get_by_text("You have left the recorded run").is_visible()
     assert page.locator(".diverges").count() == 0

@@ -35,10 +35,18 @@ def test_along_a_random_walk_all_steps_are_offered_or_refused(name: str) -> None
         assert {reached[step] for step in found} == set(reached.values())
         offered = {(found.step.action, found.lane) for found in possible}
         enabled = {(step.action, lanes.acting(step)) for step in protocol.enabled(state)}
-        refused = {(step.action, lanes.acting(step)) for act in protocol.ir.actions for step in protocol.choices(act, state)} - enabled
+        refused = {
+            (step.action, lanes.acting(step))
+            for act in protocol.ir.actions
+            for step in protocol.choices(act, state)
+        } - enabled
         assert offered <= enabled
         forbidden = [found for found in impossible if not found.what.endswith("no effect")]
-        assert {(found.what.replace(" ", "_"), found.lane) for found in forbidden if "(" not in found.what} == refused
+        assert {
+            (found.what.replace(" ", "_"), found.lane)
+            for found in forbidden
+            if "(" not in found.what
+        } == refused
         assert all(found.rule for found in forbidden if "(" in found.what)
         assert all(found.why and found.place for found in impossible)
         assert len(draw_cluster(protocol, lanes, state).nodes) == len(lanes.elements)
@@ -57,7 +65,10 @@ def _reasons(path: str) -> dict[str, str]:
     behaviours = Behaviours(SMALL)
     address = read_address(SMALL, {"path": path}, [])
     _, impossible = steps_from(SMALL, Lanes(SMALL), behaviours.trace(address).states[-1])
-    return {f"n{(found.lane or 0) + 1}: {found.what}": f"{found.why} [{found.values}] {found.section}" for found in impossible}
+    return {
+        f"n{(found.lane or 0) + 1}: {found.what}": f"{found.why} [{found.values}] {found.section}"
+        for found in impossible
+    }
 
 
 def test_a_guard_is_explained_in_the_words_of_the_spec() -> None:
@@ -65,32 +76,49 @@ def test_a_guard_is_explained_in_the_words_of_the_spec() -> None:
     assert found["n1: become leader"].startswith(
         "Two majorities share a node, and a node votes once in a term: so a term has one leader. [votes granted[n1] = {n1}]"
     )
-    assert found["n2: client request"] == "Followers refer clients to the leader. [role[n2] = follower] section 5.3; Figure 2, Leaders"
+    assert (
+        found["n2: client request"]
+        == "Followers refer clients to the leader. [role[n2] = follower] section 5.3; Figure 2, Leaders"
+    )
     assert found["n2: advance commit"].startswith("The role must be leader. [role[n2] = follower]")
-    assert found["n1: timeout"].startswith("This step would exceed the limits of this page (index 1, node 3, term 1, value 1).")
+    assert found["n1: timeout"].startswith(
+        "This step would exceed the limits of this page (index 1, node 3, term 1, value 1)."
+    )
 
 
 def test_a_second_vote_has_no_effect_and_the_rule_is_named() -> None:
     why = _reasons("a0a1b1")["n1: n2 → n1 RequestVote, term 1: no effect"]
-    assert why.startswith("A second vote in a term could elect a second leader. [voted for[n1] = n1")
+    assert why.startswith(
+        "A second vote in a term could elect a second leader. [voted for[n1] = n1"
+    )
 
 
 def test_a_rule_is_named_although_the_action_is_possible_with_another_message() -> None:
     behaviours = Behaviours(find_protocol("tests/ionian/explorer/drawn_lock.py")())
-    found = view(behaviours, read_address(behaviours.usual, {"path": "a0b0d0c0a1b1d1e1"}, []))["impossible"]
-    assert [(step.what, step.rule) for step in found if step.lane is None] == [("store(m=Write(client=c1, token=1))", "refuse old tokens")]
+    found = view(behaviours, read_address(behaviours.usual, {"path": "a0b0d0c0a1b1d1e1"}, []))[
+        "impossible"
+    ]
+    assert [(step.what, step.rule) for step in found if step.lane is None] == [
+        ("store(m=Write(client=c1, token=1))", "refuse old tokens")
+    ]
 
 
 def test_an_empty_channel_is_the_reason() -> None:
     behaviours = Behaviours(find_protocol("examples/protocols/alternating_bit.py")())
-    assert "Needs: a message in net[receiver]." in [step.why for step in view(behaviours, Address.of(behaviours.usual))["impossible"]]
+    assert "Needs: a message in net[receiver]." in [
+        step.why for step in view(behaviours, Address.of(behaviours.usual))["impossible"]
+    ]
 
 
 def test_the_same_steps_are_found_under_other_rules() -> None:
     behaviours = Behaviours(SMALL)
     address = read_address(SMALL, {"path": "a0a1b1"}, [])
     trace = behaviours.trace(address)
-    other = behaviours.address_of(replace(Address.of(SMALL), without=("vote-once-per-term",)), trace.initial, (step for step, _ in trace.steps))
+    other = behaviours.address_of(
+        replace(Address.of(SMALL), without=("vote-once-per-term",)),
+        trace.initial,
+        (step for step, _ in trace.steps),
+    )
     assert [step for step, _ in behaviours.trace(other).steps] == [step for step, _ in trace.steps]
 
 
@@ -111,7 +139,11 @@ def test_a_wrong_address_is_refused(fields: dict[str, str], message: str) -> Non
 
 
 @pytest.mark.parametrize(
-    ("path", "message"), [("z0", "step 1 of the address does not exist"), ("a0d0", "step 2 of the address, become_leader.n=n1., is not possible")]
+    ("path", "message"),
+    [
+        ("z0", "step 1 of the address does not exist"),
+        ("a0d0", "step 2 of the address, become_leader.n=n1., is not possible"),
+    ],
 )
 def test_steps_that_do_not_exist_are_refused(path: str, message: str) -> None:
     with pytest.raises(IonianError, match=message):

@@ -16,10 +16,20 @@ from aetcd.rpc import rpc_pb2 as pb
 
 from benchmarks.serve.clusters import NO_ETCD, PATIENCE, environment
 
-needs_etcd = pytest.mark.skipif(not (shutil.which("etcd") and shutil.which("etcdctl")), reason=NO_ETCD)
+needs_etcd = pytest.mark.skipif(
+    not (shutil.which("etcd") and shutil.which("etcdctl")), reason=NO_ETCD
+)
 
-METHODS = {method.name: method for service in pb.DESCRIPTOR.services_by_name.values() for method in service.methods}
-OPTIONS = [("grpc.enable_http_proxy", 0), ("grpc.max_receive_message_length", -1), ("grpc.use_local_subchannel_pool", 1)]
+METHODS = {
+    method.name: method
+    for service in pb.DESCRIPTOR.services_by_name.values()
+    for method in service.methods
+}
+OPTIONS = [
+    ("grpc.enable_http_proxy", 0),
+    ("grpc.max_receive_message_length", -1),
+    ("grpc.use_local_subchannel_pool", 1),
+]
 EVERYTHING = {"key": b"\0", "range_end": b"\0"}
 
 
@@ -27,7 +37,11 @@ class Client:
     """`client.Put(key=b"a")` calls a method."""
 
     def __init__(self, address, credentials=None, options=()):
-        connect = grpc.insecure_channel if credentials is None else partial(grpc.secure_channel, credentials=credentials)
+        connect = (
+            grpc.insecure_channel
+            if credentials is None
+            else partial(grpc.secure_channel, credentials=credentials)
+        )
         self.channel = connect(address, options=[*OPTIONS, *options])
 
     def __enter__(self):
@@ -38,7 +52,11 @@ class Client:
 
     def stub(self, name):
         method = METHODS[name]
-        kind = self.channel.stream_stream if name in ("Watch", "LeaseKeepAlive") else self.channel.unary_unary
+        kind = (
+            self.channel.stream_stream
+            if name in ("Watch", "LeaseKeepAlive")
+            else self.channel.unary_unary
+        )
         path = f"/{method.containing_service.full_name}/{name}"
         decode = partial(self.decode, getattr(pb, method.output_type.name))
         return kind(path, lambda request: request.SerializeToString(), decode)
@@ -48,12 +66,20 @@ class Client:
 
     def __getattr__(self, name):
         def call(metadata=(), **fields):
-            return self.stub(name)(getattr(pb, METHODS[name].input_type.name)(**fields), timeout=PATIENCE, metadata=metadata)
+            return self.stub(name)(
+                getattr(pb, METHODS[name].input_type.name)(**fields),
+                timeout=PATIENCE,
+                metadata=metadata,
+            )
 
         return call
 
     def renew(self, *leases):
-        return list(self.stub("LeaseKeepAlive")((pb.LeaseKeepAliveRequest(ID=lease) for lease in leases), timeout=PATIENCE))
+        return list(
+            self.stub("LeaseKeepAlive")(
+                (pb.LeaseKeepAliveRequest(ID=lease) for lease in leases), timeout=PATIENCE
+            )
+        )
 
 
 class Watch:
@@ -61,7 +87,9 @@ class Watch:
 
     def __init__(self, client, metadata=()):
         self.requests = queue.SimpleQueue()
-        self.responses = client.stub("Watch")(iter(self.requests.get, None), timeout=PATIENCE, metadata=metadata)
+        self.responses = client.stub("Watch")(
+            iter(self.requests.get, None), timeout=PATIENCE, metadata=metadata
+        )
 
     def __enter__(self):
         return self
@@ -97,8 +125,21 @@ def refusal(call, *arguments, **fields):
 
 
 def start_etcdctl(endpoints, *words):
-    command = ["etcdctl", f"--endpoints={endpoints}", "--dial-timeout=60s", "--command-timeout=60s", *words]
-    return subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=environment())
+    command = [
+        "etcdctl",
+        f"--endpoints={endpoints}",
+        "--dial-timeout=60s",
+        "--command-timeout=60s",
+        *words,
+    ]
+    return subprocess.Popen(
+        command,
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        env=environment(),
+    )
 
 
 def etcdctl(endpoints, *words, typed="", status=0):

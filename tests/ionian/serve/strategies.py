@@ -12,8 +12,12 @@ def mostly(usual, rare, odds=7):
 
 def fields(required, **rare):
     """Each of the rare fields is in about one request of four."""
-    drawn = st.fixed_dictionaries(required | {name: mostly(st.none(), value, 3) for name, value in rare.items()})
-    return drawn.map(lambda found: {name: value for name, value in found.items() if value is not None})
+    drawn = st.fixed_dictionaries(
+        required | {name: mostly(st.none(), value, 3) for name, value in rare.items()}
+    )
+    return drawn.map(
+        lambda found: {name: value for name, value in found.items() if value is not None}
+    )
 
 
 yes = st.just(True)
@@ -28,7 +32,11 @@ class Ago(int):
 
 
 revisions = mostly(st.integers(-1, 6).map(Ago), st.sampled_from([-2, -1, 1, 2**62]))
-bounds = {f"{end}_{kind}_revision": mostly(st.none(), revisions, 1) for end in ("min", "max") for kind in ("mod", "create")}
+bounds = {
+    f"{end}_{kind}_revision": mostly(st.none(), revisions, 1)
+    for end in ("min", "max")
+    for kind in ("mod", "create")
+}
 ranges = fields(
     {"key": keys, "range_end": ends},
     limit=st.sampled_from([1, 2, 3, -1, 2**63 - 1]),
@@ -42,15 +50,31 @@ ranges = fields(
 )
 puts = mostly(
     fields({"key": keys, "value": values}, lease=leases, prev_kv=yes),
-    fields({"key": keys, "ignore_value": st.booleans(), "ignore_lease": st.booleans()}, value=values, lease=leases, prev_kv=yes),
+    fields(
+        {"key": keys, "ignore_value": st.booleans(), "ignore_lease": st.booleans()},
+        value=values,
+        lease=leases,
+        prev_kv=yes,
+    ),
     4,
 )
 deletions = fields({"key": keys}, range_end=ends, prev_kv=yes)
-_operands = {"version": st.integers(0, 2), "create_revision": revisions, "mod_revision": revisions, "value": values, "lease": leases}
+_operands = {
+    "version": st.integers(0, 2),
+    "create_revision": revisions,
+    "mod_revision": revisions,
+    "value": values,
+    "lease": leases,
+}
 _targets = st.sampled_from(list(enumerate(_operands)))
 compares = _targets.flatmap(
     lambda target: fields(
-        {"key": keys, "result": st.integers(0, 3), "target": mostly(st.just(target[0]), st.integers(0, 4)), target[1]: _operands[target[1]]},
+        {
+            "key": keys,
+            "result": st.integers(0, 3),
+            "target": mostly(st.just(target[0]), st.integers(0, 4)),
+            target[1]: _operands[target[1]],
+        },
         range_end=ends,
     )
 )
@@ -60,9 +84,15 @@ def _txns(depth):
     kinds = {"request_range": ranges, "request_put": puts, "request_delete_range": deletions}
     if depth:
         kinds["request_txn"] = _txns(depth - 1)
-    operation = mostly(st.one_of([st.fixed_dictionaries({name: kind}) for name, kind in kinds.items()]), st.just({}), 40)
+    operation = mostly(
+        st.one_of([st.fixed_dictionaries({name: kind}) for name, kind in kinds.items()]),
+        st.just({}),
+        40,
+    )
     operations = st.lists(operation, max_size=3)
-    return st.fixed_dictionaries({"compare": st.lists(compares, max_size=2), "success": operations, "failure": operations})
+    return st.fixed_dictionaries(
+        {"compare": st.lists(compares, max_size=2), "success": operations, "failure": operations}
+    )
 
 
 txns = _txns(2)
@@ -86,4 +116,6 @@ def resolved(value, revision):
 def operations(txn):
     """Of all branches."""
     for operation in (*txn["success"], *txn["failure"]):
-        yield from operations(operation["request_txn"]) if "request_txn" in operation else [operation]
+        yield from (
+            operations(operation["request_txn"]) if "request_txn" in operation else [operation]
+        )

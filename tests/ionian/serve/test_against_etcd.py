@@ -89,7 +89,10 @@ def comparable(name, response):
 @pytest.fixture
 def pair(tmp_path):
     with ExitStack() as opened:
-        nodes = [opened.enter_context(Cluster(program, tmp_path / name, 1)).nodes[0] for name, program in (("etcd", ETCD), ("ionian", IONIAN))]
+        nodes = [
+            opened.enter_context(Cluster(program, tmp_path / name, 1)).nodes[0]
+            for name, program in (("etcd", ETCD), ("ionian", IONIAN))
+        ]
         yield Pair(nodes, [opened.enter_context(wire.Client(node.client)) for node in nodes])
         assert "Traceback" not in nodes[1].log.read_text()
 
@@ -151,7 +154,13 @@ class Requests(RuleBasedStateMachine):
             for stream in self.streams:
                 stream.watch.__exit__()
 
-    @initialize(keys=st.lists(st.tuples(st.sampled_from(some.KEYS), some.values, st.sampled_from([0, 0, 1])), min_size=3, max_size=7))
+    @initialize(
+        keys=st.lists(
+            st.tuples(st.sampled_from(some.KEYS), some.values, st.sampled_from([0, 0, 1])),
+            min_size=3,
+            max_size=7,
+        )
+    )
     def fill(self, keys):
         self.pair.call("LeaseGrant", ID=1, TTL=1000)
         for key, value, lease in keys:
@@ -249,23 +258,36 @@ class Requests(RuleBasedStateMachine):
             self.pair.call("Put", key=key, value=b"last")
             if 0 in filters:
                 self.pair.call("DeleteRange", key=key)
-            theirs, ours = (stream.events_until(watcher, self.pair.revision) for stream in self.streams)
+            theirs, ours = (
+                stream.events_until(watcher, self.pair.revision) for stream in self.streams
+            )
             assert ours == theirs
             self.pair.seen["events"] += len(ours)
-        for watcher, request in self.watchers.items():  # the later watchers' events reach the earlier ones, too
+        for (
+            watcher,
+            request,
+        ) in self.watchers.items():  # the later watchers' events reach the earlier ones, too
             if set(request.get("filters", ())) != {0, 1} and len(self.watchers) > 1:
                 self.drain(watcher)
 
     def drain(self, watcher):
         ours = self.streams[1]
-        ours.watch.send(progress_request={})  # unlike etcd's answer, Ionian's follows all earlier events
+        ours.watch.send(
+            progress_request={}
+        )  # unlike etcd's answer, Ionian's follows all earlier events
         ours.answer()
         if events := ours.events.pop(watcher, None):
             assert self.streams[0].events_until(watcher, events[-1].revision) == events
 
 
 def compare(pair, examples):
-    chosen = settings(max_examples=examples, stateful_step_count=40, suppress_health_check=list(HealthCheck), phases=["generate"], database=None)
+    chosen = settings(
+        max_examples=examples,
+        stateful_step_count=40,
+        suppress_health_check=list(HealthCheck),
+        phases=["generate"],
+        database=None,
+    )
     run_state_machine_as_test(lambda: Requests(pair), settings=chosen)
     print(f"revision {pair.revision}: {dict(pair.seen)}")  # noqa: T201  # shown with -s
     assert pair.seen["events"]
@@ -278,7 +300,15 @@ def test_random_requests(pair):
 @pytest.mark.long
 def test_many_random_requests(pair):
     compare(pair, 500)
-    for words in ("a compacted watch", "has been compacted", "future revision", "lease not found", "key not found", "duplicate key", "duplicate watch"):
+    for words in (
+        "a compacted watch",
+        "has been compacted",
+        "future revision",
+        "lease not found",
+        "key not found",
+        "duplicate key",
+        "duplicate watch",
+    ):
         assert any(words in seen for seen in pair.seen), f"never seen: {words}"
 
 
@@ -306,7 +336,9 @@ def test_limits_and_rare_errors(pair):
     for count in (128, 129):
         pair.call("Txn", success=puts(count))
         pair.call("Txn", compare=[{"key": b"a"}] * count)
-        pair.call("Txn", failure=[*puts(99), {"request_txn": {"success": puts(count - 100, b"in")}}])
+        pair.call(
+            "Txn", failure=[*puts(99), {"request_txn": {"success": puts(count - 100, b"in")}}]
+        )
     for size in ((1536 << 10) - 100, 1536 << 10):
         pair.call("Put", key=b"large", value=bytes(size))
         pair.call("Txn", success=[{"request_put": {"key": b"large", "value": bytes(size)}}])
@@ -320,7 +352,10 @@ def test_limits_and_rare_errors(pair):
     pair.call("MoveLeader", targetID=5)
     for urls in ([], ["nonsense"], ["ftp://127.0.0.1:1"]):
         pair.call("MemberAdd", peerURLs=urls)
-    assert {"etcdserver: too many operations in txn request", "etcdserver: request is too large"} <= set(pair.seen)
+    assert {
+        "etcdserver: too many operations in txn request",
+        "etcdserver: request is too large",
+    } <= set(pair.seen)
 
 
 def test_every_kind_of_comparison(pair):
@@ -328,9 +363,24 @@ def test_every_kind_of_comparison(pair):
     for key, value, lease in ((b"a", b"", 0), (b"b", b"x", 0), (b"b", b"y", 2)):
         pair.call("Put", key=key, value=value, lease=lease)
     spans = ((b"a", b""), (b"b", b""), (b"c", b""), (b"a", b"\0"), (b"c", b"\0"))
-    for target, field in enumerate(("version", "create_revision", "mod_revision", "value", "lease")):
-        for (key, end), result, operand in product(spans, range(4), (b"", b"x", b"y") if field == "value" else range(5)):
-            pair.call("Txn", compare=[{"key": key, "range_end": end, "target": target, "result": result, field: operand}])
+    for target, field in enumerate(
+        ("version", "create_revision", "mod_revision", "value", "lease")
+    ):
+        for (key, end), result, operand in product(
+            spans, range(4), (b"", b"x", b"y") if field == "value" else range(5)
+        ):
+            pair.call(
+                "Txn",
+                compare=[
+                    {
+                        "key": key,
+                        "range_end": end,
+                        "target": target,
+                        "result": result,
+                        field: operand,
+                    }
+                ],
+            )
 
 
 def test_the_alarm(pair):
@@ -418,7 +468,15 @@ GATEWAY_CALLS = [
     ("lease/grant", {"ID": "5", "TTL": 1000}),
     ("kv/put", {"key": "YQ==", "lease": 5, "prevKv": True}),
     ("kv/range", {"key": "AA==", "range_end": "AA==", "sort_order": "DESCEND", "sort_target": 3}),
-    ("kv/txn", {"compare": [{"key": "YQ==", "target": "CREATE", "result": "GREATER", "createRevision": 0}], "success": [{"requestRange": {"key": "YQ=="}}]}),
+    (
+        "kv/txn",
+        {
+            "compare": [
+                {"key": "YQ==", "target": "CREATE", "result": "GREATER", "createRevision": 0}
+            ],
+            "success": [{"requestRange": {"key": "YQ=="}}],
+        },
+    ),
     ("lease/keepalive", {"ID": 5}),
     ("lease/leases", {}),
     ("kv/lease/timetolive", {"ID": 6}),
@@ -436,7 +494,10 @@ GATEWAY_CALLS = [
 
 def test_the_gateway(pair):
     def without_ids(found):
-        return {name: type(value) if name in ("cluster_id", "member_id", "raft_term") else value for name, value in found.items()}
+        return {
+            name: type(value) if name in ("cluster_id", "member_id", "raft_term") else value
+            for name, value in found.items()
+        }
 
     def post(node, path, fields):
         try:
@@ -444,7 +505,10 @@ def test_the_gateway(pair):
         except HTTPError as error:
             response = error
         with response:
-            return response.status, [json.loads(response.readline(), object_hook=without_ids) for _ in range(1 + (path == "watch"))]
+            return response.status, [
+                json.loads(response.readline(), object_hook=without_ids)
+                for _ in range(1 + (path == "watch"))
+            ]
 
     for path, fields in GATEWAY_CALLS:
         theirs, ours = (post(node, path, fields) for node in pair.nodes)

@@ -24,7 +24,9 @@ SERVED = {
 def metric(node, name):
     with fetch(f"http://{node.http}/metrics") as response:
         families = text_string_to_metric_families(response.read().decode())
-    return sum(sample.value for family in families for sample in family.samples if sample.name == name)
+    return sum(
+        sample.value for family in families for sample in family.samples if sample.name == name
+    )
 
 
 def post(node, path, body, **headers):
@@ -40,7 +42,9 @@ def shape(descriptor):
     def values(field):
         return field.enum_type and {value.name: value.number for value in field.enum_type.values}
 
-    return {(field.name, field.number, field.type, str(values(field))) for field in descriptor.fields}
+    return {
+        (field.name, field.number, field.type, str(values(field))) for field in descriptor.fields
+    }
 
 
 def test_the_messages_have_etcds_fields():
@@ -54,12 +58,18 @@ def test_the_messages_have_etcds_fields():
 def test_revisions_order_all_changes(client):
     first = client.Put(key=b"a", value=b"1").header.revision
     assert client.Put(key=b"a", value=b"2", prev_kv=True).prev_kv.value == b"1"
-    swap = {"compare": [{"key": b"a", "target": "MOD", "mod_revision": first}], "success": [{"request_put": {"key": b"a"}}]}
+    swap = {
+        "compare": [{"key": b"a", "target": "MOD", "mod_revision": first}],
+        "success": [{"request_put": {"key": b"a"}}],
+    }
     assert not client.Txn(**swap).succeeded
     assert client.DeleteRange(key=b"a").header.revision == first + 2
     assert [client.Range(key=b"a", revision=first + n).kvs[0].value for n in (0, 1)] == [b"1", b"2"]
     client.Compact(revision=first + 1)
-    assert refusal(client.Range, key=b"a", revision=first) == ("OUT_OF_RANGE", "etcdserver: mvcc: required revision has been compacted")
+    assert refusal(client.Range, key=b"a", revision=first) == (
+        "OUT_OF_RANGE",
+        "etcdserver: mvcc: required revision has been compacted",
+    )
 
 
 def test_every_other_method_is_unimplemented_by_name(client):
@@ -67,7 +77,9 @@ def test_every_other_method_is_unimplemented_by_name(client):
         code, text = refusal(getattr(client, name))
         assert code == "UNIMPLEMENTED"
         assert f"/{name} is not implemented" in text
-    assert "v3lockpb.Lock/Lock" in refusal(client.channel.unary_unary("/v3lockpb.Lock/Lock"), b"")[1]
+    assert (
+        "v3lockpb.Lock/Lock" in refusal(client.channel.unary_unary("/v3lockpb.Lock/Lock"), b"")[1]
+    )
 
 
 def test_no_field_is_ignored(client):
@@ -75,18 +87,30 @@ def test_no_field_is_ignored(client):
     unknown = ("UNIMPLEMENTED", "ionian: field 15 of PutRequest is not implemented")
     assert refusal(client.stub("Put"), put) == unknown
     assert refusal(client.Txn, failure=[{"request_put": put}]) == unknown
-    assert refusal(client.Range, key=b"a", sort_target=9) == ("UNIMPLEMENTED", "ionian: SortTarget 9 is not implemented")
+    assert refusal(client.Range, key=b"a", sort_target=9) == (
+        "UNIMPLEMENTED",
+        "ionian: SortTarget 9 is not implemented",
+    )
     assert "CompareResult -1" in refusal(client.Txn, compare=[{"key": b"a", "result": -1}])[1]
     assert "CORRUPT" in refusal(client.Alarm, action="ACTIVATE", alarm="CORRUPT")[1]
-    assert "second peer URL" in refusal(client.MemberAdd, peerURLs=["http://127.0.0.1:1", "http://127.0.0.1:2"])[1]
+    assert (
+        "second peer URL"
+        in refusal(client.MemberAdd, peerURLs=["http://127.0.0.1:1", "http://127.0.0.1:2"])[1]
+    )
     with Watch(client) as watch:
         assert "Filter 2" in refusal(watch.create, key=b"a", filters=[2])[1]
-    assert refusal(client.channel.unary_unary("/etcdserverpb.KV/Put"), b"\xff")[0] == "INVALID_ARGUMENT"
+    assert (
+        refusal(client.channel.unary_unary("/etcdserverpb.KV/Put"), b"\xff")[0]
+        == "INVALID_ARGUMENT"
+    )
     assert not client.Range(**EVERYTHING).kvs
 
 
 def test_limits(client):
-    assert refusal(client.Put, key=b"a", value=bytes(1536 << 10)) == ("INVALID_ARGUMENT", "etcdserver: request is too large")
+    assert refusal(client.Put, key=b"a", value=bytes(1536 << 10)) == (
+        "INVALID_ARGUMENT",
+        "etcdserver: request is too large",
+    )
     assert refusal(client.Put, key=b"a", value=bytes(3 << 20))[0] == "RESOURCE_EXHAUSTED"
     assert "too many operations" in refusal(client.Txn, compare=[{"key": b"a"}] * 129)[1]
     nested = {}
@@ -97,7 +121,12 @@ def test_limits(client):
 
 def test_a_put_keeps_a_value_that_its_transaction_has_deleted(client):
     client.Put(key=b"a", value=b"kept")
-    client.Txn(success=[{"request_delete_range": EVERYTHING}, {"request_put": {"key": b"a", "ignore_value": True}}])
+    client.Txn(
+        success=[
+            {"request_delete_range": EVERYTHING},
+            {"request_put": {"key": b"a", "ignore_value": True}},
+        ]
+    )
     (kv,) = client.Range(key=b"a").kvs
     assert (kv.value, kv.version) == (b"kept", 1)
 
@@ -107,7 +136,11 @@ def test_many_keys_at_once(client):
     lease = client.LeaseGrant(TTL=1000).ID
     keys = [b"%04d" % number for number in range(2560)]
     for start in range(0, len(keys), 128):
-        revision = client.Txn(success=[{"request_put": {"key": key, "lease": lease}} for key in keys[start : start + 128]]).header.revision
+        revision = client.Txn(
+            success=[
+                {"request_put": {"key": key, "lease": lease}} for key in keys[start : start + 128]
+            ]
+        ).header.revision
     assert [kv.key for kv in client.Range(**EVERYTHING, sort_order="DESCEND").kvs] == keys[::-1]
     assert list(client.LeaseTimeToLive(ID=lease, keys=True).keys) == keys
     with Watch(client) as watch:
@@ -131,7 +164,11 @@ def test_fragments(client):
         watch.create(**EVERYTHING, prev_kv=True, fragment=True)
         client.DeleteRange(**EVERYTHING)
         responses = [watch.next() for _ in range(3)]
-    assert [(len(response.events), response.fragment) for response in responses] == [(1, True), (1, True), (1, False)]
+    assert [(len(response.events), response.fragment) for response in responses] == [
+        (1, True),
+        (1, True),
+        (1, False),
+    ]
 
 
 def test_renewals_keep_their_order(client):
@@ -171,7 +208,9 @@ def test_a_client_that_does_not_read_is_cancelled_and_delays_nobody(node, client
         while not (response := slow.next()).canceled:
             revisions += [event.kv.mod_revision for event in response.events]
     assert revisions == list(range(first, first + len(revisions)))
-    assert response.cancel_reason.endswith(f"too slow; watch again from revision {revisions[-1] + 1}")
+    assert response.cancel_reason.endswith(
+        f"too slow; watch again from revision {revisions[-1] + 1}"
+    )
     client.Compact(revision=client.DeleteRange(key=b"a").header.revision)
 
 
@@ -206,12 +245,16 @@ def test_monitoring(node, client):
     revision = client.Put(key=b"a").header.revision
     assert metric(node, "grpc_server_handled_total") > calls
     assert metric(node, "etcd_debugging_mvcc_current_revision") == revision
-    assert metric(node, "etcd_debugging_mvcc_keys_total") == metric(node, "etcd_server_is_leader") == 1
+    assert (
+        metric(node, "etcd_debugging_mvcc_keys_total") == metric(node, "etcd_server_is_leader") == 1
+    )
 
 
 def test_each_kind_of_client_is_told_its_own_port(node, client):
     assert client.MemberList().members[0].clientURLs == [f"http://{node.client}"]
-    assert post(node, "/v3/cluster/member/list", b"")[1]["members"][0]["clientURLs"] == [f"http://{node.http}"]
+    assert post(node, "/v3/cluster/member/list", b"")[1]["members"][0]["clientURLs"] == [
+        f"http://{node.http}"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -244,7 +287,10 @@ def test_web_pages_cannot_write(node):
 
 
 def test_a_watcher_ends_with_its_connection(node, client):
-    with fetch(f"http://{node.http}/v3/watch", b'{"create_request": {"key": "YQ=="}}') as response, Watch(client) as watch:
+    with (
+        fetch(f"http://{node.http}/v3/watch", b'{"create_request": {"key": "YQ=="}}') as response,
+        Watch(client) as watch,
+    ):
         assert json.loads(response.readline())["result"]["created"]
         watch.create(key=b"a")
         client.Put(key=b"a", value=b"b")

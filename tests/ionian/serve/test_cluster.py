@@ -10,7 +10,15 @@ from contextlib import ExitStack
 import pytest
 
 from benchmarks.serve.clusters import IONIAN, PATIENCE, Cluster, until
-from tests.ionian.serve.clients import Client, Watch, etcdctl, needs_etcd, pb, refusal, start_etcdctl
+from tests.ionian.serve.clients import (
+    Client,
+    Watch,
+    etcdctl,
+    needs_etcd,
+    pb,
+    refusal,
+    start_etcdctl,
+)
 from tests.ionian.serve.test_start import failure
 
 pytestmark = pytest.mark.slow
@@ -37,7 +45,9 @@ def hex_id(node):
 def test_etcdctl(cluster):
     at = endpoints(cluster)
     assert etcdctl(at, "put", "a", "1") == "OK\n"
-    assert etcdctl(at, "txn", typed='value("a") = "1"\n\nput b 2\n\nget a\n\n').startswith("SUCCESS")
+    assert etcdctl(at, "txn", typed='value("a") = "1"\n\nput b 2\n\nget a\n\n').startswith(
+        "SUCCESS"
+    )
     assert etcdctl(at, "get", "", "--prefix", "--order=DESCEND").split() == ["b", "2", "a", "1"]
     lease = etcdctl(at, "lease", "grant", "1000").split()[1]
     etcdctl(at, "put", "c", "3", f"--lease={lease}")
@@ -69,11 +79,17 @@ def test_a_lock_and_an_election_outlive_the_leader(cluster):
 
         def token(process):
             """Once it has the lock: the revision that fences it."""
-            key = next(line for line in process.stdout if line.startswith(("lock/", "election/"))).strip()
-            return json.loads(etcdctl(endpoints(cluster), "get", key, "-w", "json").splitlines()[-1])["kvs"][0]["create_revision"]
+            key = next(
+                line for line in process.stdout if line.startswith(("lock/", "election/"))
+            ).strip()
+            return json.loads(
+                etcdctl(endpoints(cluster), "get", key, "-w", "json").splitlines()[-1]
+            )["kvs"][0]["create_revision"]
 
         def waiting(prefix):
-            return etcdctl(endpoints(cluster), "get", prefix, "--prefix", "--keys-only").count(f"{prefix}/")
+            return etcdctl(endpoints(cluster), "get", prefix, "--prefix", "--keys-only").count(
+                f"{prefix}/"
+            )
 
         holders = [start("lock", "lock", "--ttl=60"), start("elect", "election", "first")]
         tokens = list(map(token, holders))
@@ -90,12 +106,24 @@ def test_a_lock_and_an_election_outlive_the_leader(cluster):
 @needs_etcd
 def test_members_are_replaced_added_and_promoted(cluster):
     def add(node, *words):
-        output = etcdctl(endpoints(cluster), "member", "add", node.name, f"--peer-urls=http://{node.peer}", *words)
+        output = etcdctl(
+            endpoints(cluster),
+            "member",
+            "add",
+            node.name,
+            f"--peer-urls=http://{node.peer}",
+            *words,
+        )
         settings = re.findall(r'^ETCD_(\w+)="(.*)"$', output, flags=re.MULTILINE)
-        return output.split()[1], [f"--{name.lower().replace('_', '-')}={value}" for name, value in settings]
+        return output.split()[1], [
+            f"--{name.lower().replace('_', '-')}={value}" for name, value in settings
+        ]
 
     def members():
-        return {line.split(", ")[2]: line for line in etcdctl(cluster.leader().client, "member", "list").splitlines()}
+        return {
+            line.split(", ")[2]: line
+            for line in etcdctl(cluster.leader().client, "member", "list").splitlines()
+        }
 
     etcdctl(endpoints(cluster), "put", "a", "1")
     lost = cluster.nodes[2]
@@ -105,8 +133,12 @@ def test_members_are_replaced_added_and_promoted(cluster):
     assert "remove`, then" in failure(cluster, lost, "--initial-cluster-state=existing")
     assert "wiped" in failure(cluster, lost)
     lost.kill()
-    assert "unhealthy cluster" in etcdctl(cluster.leader().client, "member", "remove", hex_id(cluster.nodes[0]), status=1)
-    assert "Peer URLs already exists" in etcdctl(endpoints(cluster), "member", "add", "x", f"--peer-urls=http://{lost.peer}", status=1)
+    assert "unhealthy cluster" in etcdctl(
+        cluster.leader().client, "member", "remove", hex_id(cluster.nodes[0]), status=1
+    )
+    assert "Peer URLs already exists" in etcdctl(
+        endpoints(cluster), "member", "add", "x", f"--peer-urls=http://{lost.peer}", status=1
+    )
     etcdctl(endpoints(cluster), "member", "remove", old)
     shutil.rmtree(cluster.root / lost.name)
     _, flags = add(lost)
@@ -121,7 +153,9 @@ def test_members_are_replaced_added_and_promoted(cluster):
     until(learner.is_healthy)
     assert members()["m4"].endswith("true")
     etcdctl(learner.client, "member", "promote", new)
-    assert "can only promote a learner" in etcdctl(learner.client, "member", "promote", new, status=1)
+    assert "can only promote a learner" in etcdctl(
+        learner.client, "member", "promote", new, status=1
+    )
     learner.kill()
     cluster.start(learner, *flags)
     until(learner.is_healthy)
@@ -129,7 +163,9 @@ def test_members_are_replaced_added_and_promoted(cluster):
 
     for is_leader in (False, True):  # a removed member stops
         leader = cluster.leader()
-        leaving = leader if is_leader else next(node for node in cluster.running if node is not leader)
+        leaving = (
+            leader if is_leader else next(node for node in cluster.running if node is not leader)
+        )
         etcdctl(leaving.client, "member", "remove", hex_id(leaving))
         assert leaving.process.wait(PATIENCE) == 0
         leaving.kill()
@@ -138,7 +174,10 @@ def test_members_are_replaced_added_and_promoted(cluster):
 
 def test_a_new_leader_gives_each_lease_its_full_time(cluster):
     leader = cluster.leader()
-    with Client(next(node for node in cluster.nodes if node is not leader).client) as client, Watch(client) as watch:
+    with (
+        Client(next(node for node in cluster.nodes if node is not leader).client) as client,
+        Watch(client) as watch,
+    ):
         client.Put(key=b"a", lease=client.LeaseGrant(TTL=5).ID)
         watch.create(key=b"a")
         time.sleep(2)
@@ -157,7 +196,11 @@ def test_a_member_without_a_majority_says_so(cluster):
             other.kill()
         writing = client.stub("Put").future(pb.PutRequest(key=b"b"))
         no_leader = ("UNAVAILABLE", "etcdserver: no leader")
-        assert refusal(watch.next) == refusal(client.Range, key=b"a", metadata=NEEDS_LEADER) == no_leader
+        assert (
+            refusal(watch.next)
+            == refusal(client.Range, key=b"a", metadata=NEEDS_LEADER)
+            == no_leader
+        )
         assert refusal(writing.result) == ("UNAVAILABLE", "etcdserver: request timed out")
         assert client.Range(key=b"a", serializable=True).count == 1
         assert client.Status().errors == ["etcdserver: no leader"]

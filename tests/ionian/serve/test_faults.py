@@ -19,14 +19,19 @@ def run(plan, root, monkeypatch, bug="pass"):
 
 def check_watches(done):
     """Each member's watcher has seen every revision once and whole, and all have seen the same."""
-    seen = {file.stem: list(map(json.loads, file.read_text().splitlines())) for file in done.root.glob("*.events")}
+    seen = {
+        file.stem: list(map(json.loads, file.read_text().splitlines()))
+        for file in done.root.glob("*.events")
+    }
     longest = max(seen.values(), key=len)
     for name, events in seen.items():
         revisions = [revision for revision, _ in groupby(event[0] for event in events)]
         assert revisions == list(range(2, 2 + len(revisions))), f"{name} has a gap"
         assert events == longest[: len(events)]
     for node, counts in done.outcome.counts.items():
-        assert sorted(int(key[5:]) for _, key, _ in seen[f"node-{node}"] if key.startswith("call/")) == sorted(counts)
+        assert sorted(
+            int(key[5:]) for _, key, _ in seen[f"node-{node}"] if key.startswith("call/")
+        ) == sorted(counts)
 
 
 def check(plan, root, monkeypatch):
@@ -51,7 +56,12 @@ def test_many_faults(tmp_path, monkeypatch, seed):
 
 @pytest.mark.long
 def test_stale_reads_are_found(tmp_path, monkeypatch):
-    done = run(Plan(seconds=30, faults=("partition",), clients=10), tmp_path, monkeypatch, "member.IS_SERIALIZABLE = True")
+    done = run(
+        Plan(seconds=30, faults=("partition",), clients=10),
+        tmp_path,
+        monkeypatch,
+        "member.IS_SERIALIZABLE = True",
+    )
     assert done.history.verdict == "not_linearizable"
 
 

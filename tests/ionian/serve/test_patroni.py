@@ -24,8 +24,13 @@ TTL = 20
 
 pytestmark = [
     pytest.mark.long,
-    pytest.mark.skipif(INITDB is None, reason="PostgreSQL is missing; on Debian: apt-get install postgresql"),
-    pytest.mark.skipif(not importlib.util.find_spec("patroni"), reason="Patroni is missing: pip install -e '.[patroni]'"),
+    pytest.mark.skipif(
+        INITDB is None, reason="PostgreSQL is missing; on Debian: apt-get install postgresql"
+    ),
+    pytest.mark.skipif(
+        not importlib.util.find_spec("patroni"),
+        reason="Patroni is missing: pip install -e '.[patroni]'",
+    ),
 ]
 
 # PostgreSQL refuses root. Python may lie in root's own folder, so the other user keeps the right to read.
@@ -51,16 +56,25 @@ class Database:
             "name": name,
             "restapi": {"listen": self.api, "connect_address": self.api},
             "etcd3": {"hosts": [node.http for node in cluster.nodes]},
-            "bootstrap": {"dcs": {"ttl": TTL, "loop_wait": 2, "retry_timeout": 9}, "initdb": ["no-sync", {"locale": "C"}, {"encoding": "UTF8"}]},
+            "bootstrap": {
+                "dcs": {"ttl": TTL, "loop_wait": 2, "retry_timeout": 9},
+                "initdb": ["no-sync", {"locale": "C"}, {"encoding": "UTF8"}],
+            },
             "postgresql": {
                 "listen": self.address,
                 "connect_address": self.address,
                 "data_dir": str(self.data),
                 "bin_dir": str(INITDB.parent),
                 "pgpass": str(root / f"{name}.pgpass"),
-                "authentication": {"superuser": user, "replication": user | {"username": "replicator"}},
+                "authentication": {
+                    "superuser": user,
+                    "replication": user | {"username": "replicator"},
+                },
                 "parameters": {"unix_socket_directories": ""},
-                "pg_hba": ["host all all 127.0.0.1/32 md5", "host replication all 127.0.0.1/32 md5"],
+                "pg_hba": [
+                    "host all all 127.0.0.1/32 md5",
+                    "host replication all 127.0.0.1/32 md5",
+                ],
             },
             "watchdog": {"mode": "off"},
         }
@@ -69,7 +83,9 @@ class Database:
         self.log = cluster.root / f"{name}.log"
         command = [*(AS_NOBODY if IS_ROOT else []), sys.executable, "-m", "patroni", file]
         with self.log.open("wb") as log:
-            self.process = subprocess.Popen(command, stdout=log, stderr=log, cwd=root, env=environment() | {"HOME": str(root)})
+            self.process = subprocess.Popen(
+                command, stdout=log, stderr=log, cwd=root, env=environment() | {"HOME": str(root)}
+            )
         opened.callback(self.kill)
 
     def state(self):
@@ -79,7 +95,12 @@ class Database:
 
     def sql(self, statement):
         """The output of a statement. Empty if it fails."""
-        command = [INITDB.with_name("psql"), f"postgresql://postgres:secret@{self.address}/postgres", "-XAtc", statement]
+        command = [
+            INITDB.with_name("psql"),
+            f"postgresql://postgres:secret@{self.address}/postgres",
+            "-XAtc",
+            statement,
+        ]
         return subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip()
 
     def kill(self):
@@ -101,10 +122,18 @@ def test_the_primary_outlives_ionians_leader_and_is_replaced_when_it_dies(tmp_pa
 
         def lock():
             with Client(cluster.leader().client) as client:
-                return [(kv.value.decode(), kv.create_revision) for kv in client.Range(key=b"/service/demo/leader").kvs]
+                return [
+                    (kv.value.decode(), kv.create_revision)
+                    for kv in client.Range(key=b"/service/demo/leader").kvs
+                ]
 
         primary = Database("first", root, cluster, opened)
-        until(lambda: primary.state()["role"] == "primary" and primary.sql("create table t as select 1 as n"))
+        until(
+            lambda: (
+                primary.state()["role"] == "primary"
+                and primary.sql("create table t as select 1 as n")
+            )
+        )
         standby = Database("second", root, cluster, opened)
         until(lambda: standby.sql("select n from t") == "1")
         ((holder, token),) = lock()

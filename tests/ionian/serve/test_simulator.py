@@ -20,7 +20,9 @@ class Register:
     def __init__(self):
         self.store = Store()
         self.watchers = Watchers()
-        self.watchers.add(Watcher(0, pb.WatchCreateRequest(key=b"\0", range_end=b"\0"), self, start=2))
+        self.watchers.add(
+            Watcher(0, pb.WatchCreateRequest(key=b"\0", range_end=b"\0"), self, start=2)
+        )
         self.revisions = []
         self.restores = 0
 
@@ -44,7 +46,9 @@ class Register:
         session = f"client/{request.client}"
         last = self.get(session)
         if last is None or last[1] < request.sequence:
-            self.store.apply(commands.encode(commands.Txn(self.txn(request, session).SerializeToString())))
+            self.store.apply(
+                commands.encode(commands.Txn(self.txn(request, session).SerializeToString()))
+            )
             self.notice()
         return Reply(*self.get(session))
 
@@ -61,8 +65,16 @@ class Register:
         if request.operation == "write":
             return pb.TxnRequest(success=[put(key, *request.arguments), reply(None)])
         expected, new = request.arguments
-        holds = {"version": 0} if expected is None else {"target": "VALUE", "value": json.dumps(expected).encode()}
-        return pb.TxnRequest(compare=[{"key": key.encode(), **holds}], success=[put(key, new), reply(True)], failure=[reply(False)])
+        holds = (
+            {"version": 0}
+            if expected is None
+            else {"target": "VALUE", "value": json.dumps(expected).encode()}
+        )
+        return pb.TxnRequest(
+            compare=[{"key": key.encode(), **holds}],
+            success=[put(key, new), reply(True)],
+            failure=[reply(False)],
+        )
 
     def snapshot(self):
         return values.encode(self.store.snapshot())
@@ -84,11 +96,23 @@ def compacting(end_fault):
     return end
 
 
-@pytest.mark.parametrize("seed", [pytest.param(seed, marks=pytest.mark.slow if seed == 2 else pytest.mark.long) for seed in range(1, 6)])
-def test_the_history_is_linearizable_the_trace_valid_and_no_watcher_has_a_gap(tmp_path, monkeypatch, seed):
+@pytest.mark.parametrize(
+    "seed",
+    [
+        pytest.param(seed, marks=pytest.mark.slow if seed == 2 else pytest.mark.long)
+        for seed in range(1, 6)
+    ],
+)
+def test_the_history_is_linearizable_the_trace_valid_and_no_watcher_has_a_gap(
+    tmp_path, monkeypatch, seed
+):
     machines = []
-    monkeypatch.setattr(simulation, "Sessions", lambda _: machines.append(Register()) or machines[-1])
-    monkeypatch.setattr(simulation.Simulation, "_fault_ends", compacting(simulation.Simulation._fault_ends))
+    monkeypatch.setattr(
+        simulation, "Sessions", lambda _: machines.append(Register()) or machines[-1]
+    )
+    monkeypatch.setattr(
+        simulation.Simulation, "_fault_ends", compacting(simulation.Simulation._fault_ends)
+    )
     trace = str(tmp_path / "run.ndjson")
     assert run(["run", "raft", "--seed", str(seed), "--seconds", "3", "--trace", trace]) == 0
     assert run(["trace", "validate", trace]) == 0

@@ -36,13 +36,25 @@ def pems(tmp_path):
 
 def test_the_default_ports():
     config = configure(Flags())
-    assert [str(url) for url in (*config.client_urls, *config.http_urls)] == ["http://127.0.0.1:2379", "http://127.0.0.1:2381"]
+    assert [str(url) for url in (*config.client_urls, *config.http_urls)] == [
+        "http://127.0.0.1:2379",
+        "http://127.0.0.1:2381",
+    ]
     assert not config.peers.cluster
-    assert [config.client_urls[0].port for config in configure_all(Flags(), 3)] == [2379, 2389, 2399]
+    assert [config.client_urls[0].port for config in configure_all(Flags(), 3)] == [
+        2379,
+        2389,
+        2399,
+    ]
 
 
 def test_plain_text_beyond_loopback_can_be_asked_for():
-    flags = Flags(listen_client_urls="http://0.0.0.0:1", listen_client_http_urls="http://0.0.0.0:2", advertise_client_urls="http://m1:1", insecure=True)
+    flags = Flags(
+        listen_client_urls="http://0.0.0.0:1",
+        listen_client_http_urls="http://0.0.0.0:2",
+        advertise_client_urls="http://m1:1",
+        insecure=True,
+    )
     assert str(configure(flags).advertised_http_urls[0]) == "http://m1:2"
 
 
@@ -54,18 +66,30 @@ PEER_TLS = "--peer-cert-file cert.pem --peer-key-file key.pem --peer-trusted-ca-
     [
         ("--listen-client-urls 127.0.0.1:2379", "--listen-client-urls: expected a URL like"),
         ("--listen-client-urls http://127.0.0.1:99999", "expected a URL like"),
-        ("--listen-client-urls http://0.0.0.0:2379", "plain text beyond loopback; use https://, or pass --insecure"),
+        (
+            "--listen-client-urls http://0.0.0.0:2379",
+            "plain text beyond loopback; use https://, or pass --insecure",
+        ),
         ("--listen-client-http-urls http://0.0.0.0:2381", "plain text beyond loopback"),
         ("--listen-metrics-urls http://[::]:2381", "plain text beyond loopback"),
         ("--listen-peer-urls http://0.0.0.0:2380", "plain text beyond loopback"),
-        ("--initial-cluster default=http://127.0.0.1:1,b=http://b.invalid:1", "plain text beyond loopback"),
-        ("--listen-client-urls http://0.0.0.0:2379 --insecure", "name this machine in --advertise-client-urls"),
+        (
+            "--initial-cluster default=http://127.0.0.1:1,b=http://b.invalid:1",
+            "plain text beyond loopback",
+        ),
+        (
+            "--listen-client-urls http://0.0.0.0:2379 --insecure",
+            "name this machine in --advertise-client-urls",
+        ),
         ("--listen-client-urls https://127.0.0.1:2379", "needs --cert-file and --key-file"),
         ("--cert-file cert.pem", "needs both"),
         ("--cert-file missing.pem", "does not exist"),
         ("--cert-file cert.pem --key-file key.pem", "--cert-file is not used"),
         ("--cert-file cert.pem --key-file other-key.pem", "must be a PEM certificate and its"),
-        ("--cert-file cert.pem --key-file key.pem --trusted-ca-file key.pem", "has no PEM certificate"),
+        (
+            "--cert-file cert.pem --key-file key.pem --trusted-ca-file key.pem",
+            "has no PEM certificate",
+        ),
         (
             "--cert-file cert.pem --key-file key.pem --trusted-ca-file ca.pem --listen-client-urls https://127.0.0.1:1 --listen-client-http-urls http://127.0.0.1:2",
             "would serve clients without a certificate",
@@ -78,8 +102,14 @@ PEER_TLS = "--peer-cert-file cert.pem --peer-key-file key.pem --peer-trusted-ca-
         ("--listen-peer-urls http://127.0.0.1:1,http://127.0.0.1:2", "one peer URL"),
         ("--initial-cluster a=http://127.0.0.1:1", "has no member 'default'"),
         ("--initial-cluster default", "expected NAME=URL"),
-        ("--initial-cluster default=http://127.0.0.1:1,b=http://127.0.0.1:1", "repeats a name or a URL"),
-        ("--initial-cluster default=http://127.0.0.1:1 --initial-advertise-peer-urls http://127.0.0.1:2", "make them equal"),
+        (
+            "--initial-cluster default=http://127.0.0.1:1,b=http://127.0.0.1:1",
+            "repeats a name or a URL",
+        ),
+        (
+            "--initial-cluster default=http://127.0.0.1:1 --initial-advertise-peer-urls http://127.0.0.1:2",
+            "make them equal",
+        ),
         ("--name a=b", "--name must be"),
         ("--local 3 --name a", "--local sets --name itself"),
         ("--local 0", "1<=x<=9"),
@@ -104,8 +134,18 @@ def test_etcds_variables_are_read(monkeypatch):
 
 def test_without_the_extra_the_command_says_what_to_install():
     program = "import sys; sys.modules['grpc'] = None; from ionian.__main__ import main; main()"
-    done = subprocess.run([sys.executable, "-c", program, "serve"], capture_output=True, text=True, env=environment(), timeout=PATIENCE, check=False)
-    assert (done.returncode, done.stderr) == (2, f"error: ionian serve needs grpc: {install_command('serve')}\n")
+    done = subprocess.run(
+        [sys.executable, "-c", program, "serve"],
+        capture_output=True,
+        text=True,
+        env=environment(),
+        timeout=PATIENCE,
+        check=False,
+    )
+    assert (done.returncode, done.stderr) == (
+        2,
+        f"error: ionian serve needs grpc: {install_command('serve')}\n",
+    )
 
 
 def failure(cluster, node, *flags):
@@ -122,7 +162,9 @@ def test_a_member_keeps_its_data_and_its_ports(tmp_path):
         (node,) = cluster.nodes
         second = cluster.add()
         alone = f"--initial-cluster=m2=http://{second.peer}"
-        assert f"cannot listen at http://{node.client}: Address already in use" in failure(cluster, second, alone, f"--listen-client-urls=http://{node.client}")
+        assert f"cannot listen at http://{node.client}: Address already in use" in failure(
+            cluster, second, alone, f"--listen-client-urls=http://{node.client}"
+        )
         assert not (tmp_path / "m2").exists()
         assert "is locked" in failure(cluster, second, alone, f"--data-dir={tmp_path / 'm1'}")
         (tmp_path / "m2" / "member").mkdir(parents=True)
@@ -150,11 +192,17 @@ def test_a_lone_member_grows(tmp_path):
         until(first.is_healthy)
         with Client(first.client) as client:
             client.Put(key=b"a")
-            assert "start it with --listen-peer-urls" in refusal(client.MemberAdd, peerURLs=[f"http://{second.peer}"])[1]
+            assert (
+                "start it with --listen-peer-urls"
+                in refusal(client.MemberAdd, peerURLs=[f"http://{second.peer}"])[1]
+            )
         first.kill()
         cluster.start(first)
         until(first.is_healthy)
-        joining = ("--initial-cluster-state=existing", f"--initial-cluster=m1=http://{first.peer},m2=http://{second.peer}")
+        joining = (
+            "--initial-cluster-state=existing",
+            f"--initial-cluster=m1=http://{first.peer},m2=http://{second.peer}",
+        )
         assert "run `etcdctl member add`" in failure(cluster, second, *joining)
         with Client(first.client) as client:
             client.MemberAdd(peerURLs=[f"http://{second.peer}"])
@@ -168,12 +216,19 @@ def test_a_lone_member_grows(tmp_path):
 
 @pytest.mark.slow
 def test_the_quota(tmp_path):
-    with Cluster(IONIAN, tmp_path, 1, "--quota-backend-bytes=100000") as cluster, Client(cluster.nodes[0].client) as client:
+    with (
+        Cluster(IONIAN, tmp_path, 1, "--quota-backend-bytes=100000") as cluster,
+        Client(cluster.nodes[0].client) as client,
+    ):
         health = f"http://{cluster.nodes[0].http}/health"
         for _ in range(3):
             client.Put(key=b"a", value=bytes(30_000))
         full = ("RESOURCE_EXHAUSTED", "etcdserver: mvcc: database space exceeded")
-        assert refusal(client.Put, key=b"a", value=bytes(30_000)) == refusal(client.Put, key=b"b") == full
+        assert (
+            refusal(client.Put, key=b"a", value=bytes(30_000))
+            == refusal(client.Put, key=b"b")
+            == full
+        )
         assert "NOSPACE" in client.Status().errors[0]
         with pytest.raises(OSError, match="503") as unhealthy:
             fetch(health)
@@ -202,14 +257,20 @@ def test_etcdctl_disarms_the_alarm(tmp_path):
 @pytest.mark.slow
 def test_tls_with_client_certificates(pems):
     def credentials(prefix):
-        own = [] if prefix is None else [(pems / f"{prefix}{name}.pem").read_bytes() for name in ("key", "cert")]
+        own = (
+            []
+            if prefix is None
+            else [(pems / f"{prefix}{name}.pem").read_bytes() for name in ("key", "cert")]
+        )
         return grpc.ssl_channel_credentials((pems / "ca.pem").read_bytes(), *own)
 
     def health(node, prefix):
         context = ssl.create_default_context(cafile=pems / "ca.pem")
         if prefix is not None:
             context.load_cert_chain(pems / f"{prefix}cert.pem", pems / f"{prefix}key.pem")
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
+        opener = urllib.request.build_opener(
+            urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context)
+        )
         with opener.open(f"https://{node.http}/health", timeout=PATIENCE) as response:
             return response.read()
 
@@ -218,9 +279,17 @@ def test_tls_with_client_certificates(pems):
         nodes = [cluster.add(), cluster.add()]
         founders = ",".join(f"{node.name}=https://{node.peer}" for node in nodes)
         for node in nodes:
-            urls = {"listen-client": node.client, "advertise-client": node.client, "listen-client-http": node.http}
+            urls = {
+                "listen-client": node.client,
+                "advertise-client": node.client,
+                "listen-client-http": node.http,
+            }
             urls |= {"listen-peer": node.peer, "initial-advertise-peer": node.peer}
-            cluster.start(node, f"--initial-cluster={founders}", *(f"--{name}-urls=https://{address}" for name, address in urls.items()))
+            cluster.start(
+                node,
+                f"--initial-cluster={founders}",
+                *(f"--{name}-urls=https://{address}" for name, address in urls.items()),
+            )
         assert b"true" in until(lambda: health(node, ""))
         with Client(node.client, credentials("")) as client:
             assert client.Put(key=b"a").header.revision == 2
@@ -246,13 +315,27 @@ def free_ports(opened, count):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("end", [signal.SIGINT, pytest.param(signal.SIGKILL, marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "end", [signal.SIGINT, pytest.param(signal.SIGKILL, marks=pytest.mark.long)]
+)
 def test_a_local_cluster(tmp_path, end):
     with ExitStack() as opened:
-        command = [*IONIAN, "--local", "3", f"--listen-client-urls=http://127.0.0.1:{free_ports(opened, 30)}"]
-        parent = opened.enter_context(subprocess.Popen(command, stdout=subprocess.PIPE, text=True, cwd=tmp_path, env=environment()))
+        command = [
+            *IONIAN,
+            "--local",
+            "3",
+            f"--listen-client-urls=http://127.0.0.1:{free_ports(opened, 30)}",
+        ]
+        parent = opened.enter_context(
+            subprocess.Popen(
+                command, stdout=subprocess.PIPE, text=True, cwd=tmp_path, env=environment()
+            )
+        )
         opened.callback(parent.kill)
-        members = [re.search(r"gRPC at (\S+), .* process (\d+)", parent.stdout.readline()).groups() for _ in range(3)]
+        members = [
+            re.search(r"gRPC at (\S+), .* process (\d+)", parent.stdout.readline()).groups()
+            for _ in range(3)
+        ]
         assert parent.stdout.readline().startswith("ready: etcdctl --endpoints 127.0.0.1:")
         if end == signal.SIGINT:
             with Client(members[0][0]) as client:

@@ -30,8 +30,14 @@ def draw(random):
     lease = random.randint(1, 2)
     txn = pb.TxnRequest(
         compare=[{"key": key, "result": "GREATER", "version": 1}],
-        success=[{"request_delete_range": {"key": key, "prev_kv": True}}, {"request_put": {"key": other}}],
-        failure=[{"request_range": {"key": b"a", "range_end": b"\0", "revision": random.randrange(30)}}, {"request_put": {"key": key}}],
+        success=[
+            {"request_delete_range": {"key": key, "prev_kv": True}},
+            {"request_put": {"key": other}},
+        ],
+        failure=[
+            {"request_range": {"key": b"a", "range_end": b"\0", "revision": random.randrange(30)}},
+            {"request_put": {"key": key}},
+        ],
     )
     choices = [
         *[put(key, value=random.randbytes(2), lease=random.randint(0, 2))] * 5,
@@ -56,7 +62,17 @@ def view(store):
     changes = (list(history.revisions), history.keys, history.records, history.earlier)
     leases = (list(store.leases.by_id), store.leases)
     ordered = list(keyspace.records(b"", b"\0"))
-    return keyspace.revision, keyspace.compacted, store.size, ordered, changes, leases, msgpack.encode(store.members), store.wanted_voters, store.alarms
+    return (
+        keyspace.revision,
+        keyspace.compacted,
+        store.size,
+        ordered,
+        changes,
+        leases,
+        msgpack.encode(store.members),
+        store.wanted_voters,
+        store.alarms,
+    )
 
 
 @pytest.mark.slow
@@ -100,10 +116,20 @@ def test_a_compaction_frees_what_the_last_revision_has_deleted(value):
     assert keyspace.size == size > 0
 
 
-@pytest.mark.parametrize(("later", "survives"), [(commands.Renew(2, 0), False), (commands.Renew(1, 0), True), (commands.Lead(2, 0), True)])
+@pytest.mark.parametrize(
+    ("later", "survives"),
+    [(commands.Renew(2, 0), False), (commands.Renew(1, 0), True), (commands.Lead(2, 0), True)],
+)
 def test_a_renewal_or_a_new_leader_voids_an_expiry(later, survives):
     store = Store()
-    for command in (commands.Lead(1, 0), commands.Grant(1, 5, 0), put(b"a", lease=1), later, commands.Lead(1, 0), commands.Expire(1, 1, 1)):
+    for command in (
+        commands.Lead(1, 0),
+        commands.Grant(1, 5, 0),
+        put(b"a", lease=1),
+        later,
+        commands.Lead(1, 0),
+        commands.Expire(1, 1, 1),
+    ):
         apply(store, command)
     assert (b"a" in store.keyspace.live) == (1 in store.leases.by_id) == survives
 
@@ -114,12 +140,19 @@ def test_work_on_many_keys_goes_to_a_thread():
     for number in range(2100):
         apply(store, put(b"%d" % number, lease=1))
     everything = {"key": b"\0", "range_end": b"\0"}
-    for long in ({}, {"limit": 1, "sort_order": "DESCEND"}, {"limit": 1, "min_mod_revision": 3}, {"count_only": True, "revision": 2}):
+    for long in (
+        {},
+        {"limit": 1, "sort_order": "DESCEND"},
+        {"limit": 1, "min_mod_revision": 3},
+        {"count_only": True, "revision": 2},
+    ):
         assert isinstance(store.range(pb.RangeRequest(**everything, **long)), LongWork)
     for short in ({"limit": 10}, {"count_only": True}):
         assert isinstance(store.range(pb.RangeRequest(**everything, **short)), bytes)
     deletion = commands.DeleteRange(pb.DeleteRangeRequest(**everything).SerializeToString())
-    comparison = commands.Txn(pb.TxnRequest(success=[{"request_txn": {"compare": [everything]}}]).SerializeToString())
+    comparison = commands.Txn(
+        pb.TxnRequest(success=[{"request_txn": {"compare": [everything]}}]).SerializeToString()
+    )
     for command in (deletion, comparison, commands.Revoke(1), commands.Compact(2000)):
         assert isinstance(store.apply(commands.encode(command)), LongWork)
 
@@ -128,14 +161,23 @@ def test_sorting_in_runs_is_stable(monkeypatch):
     monkeypatch.setattr(piecemeal, "_RUN", 7)
     items = list(zip(Random(1).choices(range(5), k=50), count()))
     for reverse in (False, True):
-        assert piecemeal.sorted_in_runs(items, lambda item: item[0], reverse) == sorted(items, key=lambda item: item[0], reverse=reverse)
+        assert piecemeal.sorted_in_runs(items, lambda item: item[0], reverse) == sorted(
+            items, key=lambda item: item[0], reverse=reverse
+        )
 
 
 def test_encoding_in_runs_gives_the_same_bytes(monkeypatch):
     monkeypatch.setattr(piecemeal, "_RUN", 7)
     kvs = [{"key": bytes(number)} for number in range(300)]
-    inner = [{"response_delete_range": {"prev_kvs": kvs, "deleted": 3}}, {"response_put": {"header": {}}}, {"response_txn": {}}]
-    outer = [{"response_range": {"kvs": kvs, "more": True, "count": 9}}, {"response_txn": {"responses": inner}}]
+    inner = [
+        {"response_delete_range": {"prev_kvs": kvs, "deleted": 3}},
+        {"response_put": {"header": {}}},
+        {"response_txn": {}},
+    ]
+    outer = [
+        {"response_range": {"kvs": kvs, "more": True, "count": 9}},
+        {"response_txn": {"responses": inner}},
+    ]
     response = pb.TxnResponse(header={"revision": 5}, succeeded=True, responses=outer)
     assert piecemeal.encoded_in_runs(response) == response.SerializeToString()
 
@@ -164,7 +206,13 @@ def test_stored_commands_and_snapshots_keep_opening():
     store.restore(
         {
             "format": 1,
-            "keyspace": {"compacted": -1, "base": {}, "revisions": [2], "keys": [b"a"], "records": [record]},
+            "keyspace": {
+                "compacted": -1,
+                "base": {},
+                "revisions": [2],
+                "keys": [b"a"],
+                "records": [record],
+            },
             "leases": [(7, 5, 1, 0.0, {b"a"})],
             "timing": (1, 1, 0.0),
             "members": b"\x80",

@@ -90,7 +90,10 @@ async def test_a_snapshot_brings_its_events_or_cancels():
     async with started() as bench:
         await bench.create(key=b"a")
         await bench.create(key=b"a", start_revision=6)
-        for changes in ([put(b"a"), put(b"a")], [put(b"a"), put(b"a"), put(b"a"), commands.Compact(5)]):
+        for changes in (
+            [put(b"a"), put(b"a")],
+            [put(b"a"), put(b"a"), put(b"a"), commands.Compact(5)],
+        ):
             for command in changes:
                 apply(leader, command)
             bench.store.restore(leader.snapshot())
@@ -104,7 +107,11 @@ async def test_a_snapshot_brings_its_events_or_cancels():
 @in_loop
 async def test_a_deletion_at_the_compacted_revision_is_an_event():
     async with started() as bench:
-        bench.apply(put(b"a"), commands.DeleteRange(pb.DeleteRangeRequest(key=b"a").SerializeToString()), commands.Compact(3))
+        bench.apply(
+            put(b"a"),
+            commands.DeleteRange(pb.DeleteRangeRequest(key=b"a").SerializeToString()),
+            commands.Compact(3),
+        )
         await bench.create(key=b"a", start_revision=3)
         assert revisions(await bench.next()) == [3]
 

@@ -9,7 +9,19 @@ entries number size hash id np range list set map min_ _hash _values _data _ x x
 changeable select store ite distinct true false let forall exists div mod some none has length next vars
 Init Next Spec IF EXCEPT DOMAIN größe π x_ x__1 defined uint64 counts table words kept mask where send"""
 WORDS = _WORDS.split()
-ONLY_VARIABLES = ["_names", "step", "frame", "enabled", "outcome", "holds", "choices", "ir", "record", "after", "self"]
+ONLY_VARIABLES = [
+    "_names",
+    "step",
+    "frame",
+    "enabled",
+    "outcome",
+    "holds",
+    "choices",
+    "ir",
+    "record",
+    "after",
+    "self",
+]
 _CLASSES = """Int Bool Real Array String List Self State Step Nat Some Unit Type Row Entry Record Tuple
 Größe _Hidden N Init Vars Sender Receiver Slot"""
 CLASSES = _CLASSES.split()
@@ -24,9 +36,13 @@ def rename(tree: ast.Module, chance, share: float) -> dict[str, str]:
     constants = {item.target.id for item in declared if ast.unparse(item.annotation) == "Constant"}
     variables = {item.target.id for item in declared} - constants
     methods = {item.name for item in members if isinstance(item, ast.FunctionDef)}
-    inside = [node for item in members if isinstance(item, ast.FunctionDef) for node in ast.walk(item)]
+    inside = [
+        node for item in members if isinstance(item, ast.FunctionDef) for node in ast.walk(item)
+    ]
     local = {node.arg for node in inside if isinstance(node, ast.arg)}
-    local |= {node.id for node in inside if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)}
+    local |= {
+        node.id for node in inside if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)
+    }
 
     def drawn(names, pool, taken=()):
         chosen = [name for name in sorted(names - _KEPT) if chance.random() < share]

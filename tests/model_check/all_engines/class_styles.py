@@ -70,7 +70,9 @@ class Styles:
 
     def mixin(self, method):
         self._put(method, [])
-        self.above.append(self._class("Mixin", [method, *_lines("def describe(self, *more): print(more)")]))
+        self.above.append(
+            self._class("Mixin", [method, *_lines("def describe(self, *more): print(more)")])
+        )
         last = not self.cls.keywords and self.chance.random() < 0.5
         self.cls.bases.insert(len(self.cls.bases) if last else 0, ast.Name("Mixin"))
 
@@ -102,7 +104,13 @@ class Styles:
     def function_twice(self, method):
         self._depend(method, "passed(False)")
         self.above += _lines(_DECOY)
-        again = self.chance.choice([PASSED, f"if True:\n    {PASSED}\nelse:\n    {_DECOY}", "from shared_helper import passed"])
+        again = self.chance.choice(
+            [
+                PASSED,
+                f"if True:\n    {PASSED}\nelse:\n    {_DECOY}",
+                "from shared_helper import passed",
+            ]
+        )
         self.chance.choice([self.above, self.below]).extend(_lines(again))
 
     def rebound_constant(self, method):
@@ -121,7 +129,9 @@ class Styles:
         self.below += _lines("class Other(P):\n    def __off(self) -> bool: return True\nP = Other")
 
     def class_twice(self, method):
-        body = _lines("on: bool\ndef init(self) -> None: self.on = True\n@action\ndef idle(self) -> None: pass")
+        body = _lines(
+            "on: bool\ndef init(self) -> None: self.on = True\n@action\ndef idle(self) -> None: pass"
+        )
         self.above.append(self._class("P(Protocol)", body + self._decoy(method)))
 
     def variant_without_decorator(self, method):
@@ -131,7 +141,9 @@ class Styles:
     def extension(self, method):
         longer = self._undecorated(method)
         if _kind(method) == "action":
-            longer.body = _lines(f"super().{method.name}({', '.join(a.arg for a in method.args.args[1:])})")
+            longer.body = _lines(
+                f"super().{method.name}({', '.join(a.arg for a in method.args.args[1:])})"
+            )
         # Only a variant's mixin may replace a property.
         variant = "" if _kind(method) == "action" else ", variant=True"
         self.below += [

@@ -25,7 +25,10 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 _TESTS = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(_TESTS / part) for part in ("", "model_check", "model_check/prove", "model_check/explore/native")]
+sys.path[:0] = [
+    str(_TESTS / part)
+    for part in ("", "model_check", "model_check/prove", "model_check/explore/native")
+]
 sys.path.insert(0, str(_TESTS.parent))
 
 from engine_runs import ENGINES, run  # noqa: E402  # needs the folders above
@@ -67,7 +70,9 @@ def compare(seed: int, folder: Path, engines=()) -> Report:
     with report.part("oracle"):
         case = make_case(seed, folder)
         is_false = case.refuted or case.deadlock or case.not_live or case.not_refined
-        report.answers["oracle"] = "undefined" if case.undefined else "violated" if is_false else "not refuted"
+        report.answers["oracle"] = (
+            "undefined" if case.undefined else "violated" if is_false else "not refuted"
+        )
     for name, engine in {} if report.findings else ENGINES.items():
         if name in engines if engines else dice.random() < engine.share:
             with report.part(name):
@@ -103,14 +108,18 @@ def campaign(seeds: range, log: Path, engines) -> list[Report]:
     log.touch()
     while left := sorted(set(seeds) - _read(log).keys())[:_BATCH]:
         with tempfile.TemporaryDirectory() as folder:
-            process = multiprocessing.get_context("fork").Process(target=_batch, args=(left, log, Path(folder), engines))
+            process = multiprocessing.get_context("fork").Process(
+                target=_batch, args=(left, log, Path(folder), engines)
+            )
             process.start()
             process.join()
         for seed in sorted(set(left) - _read(log).keys())[:1]:
             if process.exitcode == -signal.SIGPROF:
                 _append(log, Report(seed, {"oracle": "unfinished"}))
             else:
-                _append(log, Report(seed, findings={"process": f"ended with status {process.exitcode}"}))
+                _append(
+                    log, Report(seed, findings={"process": f"ended with status {process.exitcode}"})
+                )
     return [report for seed, report in _read(log).items() if seed in seeds]
 
 
@@ -121,20 +130,33 @@ def totals(reports: list[Report]) -> str:
         seconds.update(report.seconds)
         for name, answer in report.answers.items():
             answers[name][answer] += 1
-        lines += [f"seed {report.seed}, {name}: {text.splitlines()[-1]}" for name, text in report.findings.items()]
+        lines += [
+            f"seed {report.seed}, {name}: {text.splitlines()[-1]}"
+            for name, text in report.findings.items()
+        ]
     for name in ("oracle", *ENGINES):
         counts = ", ".join(f"{count} {answer}" for answer, count in answers[name].most_common())
         lines.append(f"{name:12}{answers[name].total():6} specs{seconds[name]:7.1f} s  {counts}")
     compiled = sum(report.machine_code and "native" in report.answers for report in reports)
-    return "\n".join([*lines, f"native ran {compiled} specs as machine code, and the others as generated Python"])
+    return "\n".join(
+        [*lines, f"native ran {compiled} specs as machine code, and the others as generated Python"]
+    )
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawTextHelpFormatter
+    )
     parser.add_argument("first", type=int, help="the first seed")
     parser.add_argument("end", type=int, help="the seed after the last")
     parser.add_argument("--log", type=Path, required=True)
-    parser.add_argument("--engines", nargs="+", choices=ENGINES, default=(), help="run these on every spec that fits")
+    parser.add_argument(
+        "--engines",
+        nargs="+",
+        choices=ENGINES,
+        default=(),
+        help="run these on every spec that fits",
+    )
     asked = parser.parse_args()
     reports = campaign(range(asked.first, asked.end), asked.log, asked.engines)
     sys.stdout.write(totals(reports) + "\n")

@@ -29,7 +29,9 @@ def _quiet(result) -> str:
     for warning in getattr(result, "warnings", ()):
         assert not any(alarm in warning for alarm in _ALARMS), warning
     second = getattr(result, "cross_check", None)
-    assert second is None or second.refutation is None, "only the cross-check has found the violation"
+    assert second is None or second.refutation is None, (
+        "only the cross-check has found the violation"
+    )
     result.to_json()
     is_slow = any("using the interpreter" in warning for warning in getattr(result, "warnings", ()))
     return "left to the interpreter" if is_slow else result.verdict
@@ -57,7 +59,9 @@ def search(case: Case, **options) -> str:
     properties = None if everything else ("type_invariant", *case.properties)
     result = check(case.protocol, max_depth=_bound(case), properties=properties, **options)
     if everything and (case.not_live or (case.deadlock and not result.ignored)):
-        assert result.verdict == "violated", f"{result.verdict}, but there is a deadlock or a fair loop"
+        assert result.verdict == "violated", (
+            f"{result.verdict}, but there is a deadlock or a fair loop"
+        )
     is_whole = len(case.protocol.ir.variables) == len(type(case.protocol).ir.variables)
     if is_whole and not (case.undefined or result.symmetry or result.ignored):
         levels = list(Counter(case.graph.depths).values())
@@ -88,14 +92,19 @@ def refinement(case: Case) -> str:
     for options in ({"engine": "interpreter"}, {"symmetry": case.seed % 2 == 0}):
         result = refine(case.protocol, case.abstract, max_depth=_bound(case), **options)
         _quiet(result)
-        assert (result.verdict == "violated") == case.not_refined, f"{result.verdict} with {options}"
+        assert (result.verdict == "violated") == case.not_refined, (
+            f"{result.verdict} with {options}"
+        )
     return _quiet(result)
 
 
 def walks(case: Case) -> str:
     """Walks may miss a violation. But both engines take the same ones."""
     engines = ("interpreter", "native")
-    slow, fast = (simulate(case.protocol, engine=e, walks=4, steps=case.graph.depth, seed=case.seed) for e in engines)
+    slow, fast = (
+        simulate(case.protocol, engine=e, walks=4, steps=case.graph.depth, seed=case.seed)
+        for e in engines
+    )
     assert (fast.verdict, fast.steps, fast.trace) == (slow.verdict, slow.steps, slow.trace)
     assert case.undefined or fast.property in ("", case.claim)
     return _quiet(fast)
@@ -107,7 +116,9 @@ def bounded(case: Case) -> str:
 
 def induction(case: Case) -> str:
     # Whether a counterexample to induction is reachable does not matter here, and takes a whole search.
-    with mock.patch("model_check.bounded.induction._Attempt._reachable", return_value=("not known", "")):
+    with mock.patch(
+        "model_check.bounded.induction._Attempt._reachable", return_value=("not known", "")
+    ):
         result = induct(case.protocol, k=1 + (case.seed % 5 == 0))
     assert result.verdict != "holds", "HOLDS"
     return _quiet(result)
@@ -121,7 +132,9 @@ def unbounded(case: Case) -> str:
     """`prove`, in this process, until an obligation stays open. The one that CPython refutes comes first."""
     false = None
     if case.refuted:
-        false = Obligation(INITIATION if case.refuted.before is None else case.refuted.action, case.claim)
+        false = Obligation(
+            INITIATION if case.refuted.before is None else case.refuted.action, case.claim
+        )
 
     def discharge_here(task, obligations, jobs, note):
         prover = Prover(task.load(), task.without, task.limits)
@@ -134,7 +147,11 @@ def unbounded(case: Case) -> str:
 
     try:
         with mock.patch.object(proof, "discharge_all", discharge_here):
-            result = proof.prove(lambda: type(case.protocol), without=tuple(case.protocol.without), limits=Limits(0.2))
+            result = proof.prove(
+                lambda: type(case.protocol),
+                without=tuple(case.protocol.without),
+                limits=Limits(0.2),
+            )
     except Open:
         return "not_proved"
     except SpecError as error:
@@ -183,6 +200,9 @@ def run(name: str, case: Case, machine_code: bool) -> str:
             return ENGINES[name].run(case)
         except SpecError as error:
             # A search without a bound may go deeper than the oracle.
-            if "is undefined" not in str(error) or not (case.undefined or (case.family.endswith(("undefined", "switches")) and not case.graph.complete)):
+            if "is undefined" not in str(error) or not (
+                case.undefined
+                or (case.family.endswith(("undefined", "switches")) and not case.graph.complete)
+            ):
                 raise
             return "undefined"

@@ -53,16 +53,25 @@ class Oracle:
 
     def frame(self, state):
         frame = object.__new__(self.cls)
-        vars(frame).update((name, value.thawed() if type(value) is Map else value) for name, value in state)
+        vars(frame).update(
+            (name, value.thawed() if type(value) is Map else value) for name, value in state
+        )
         return frame
 
     def arguments(self, name, state):
         """All tuples of arguments. A record may be any member of a set: the action's guard picks."""
         if name not in self._domains:
             method = getattr(self.cls, name)
-            types = [type_ for parameter, type_ in method.__annotations__.items() if parameter != "return"]
+            types = [
+                type_
+                for parameter, type_ in method.__annotations__.items()
+                if parameter != "return"
+            ]
             self._domains[name] = [_domain(type_, method.__globals__) for type_ in types]
-        domains = (found if isinstance(found, list) else _members(found, state) for found in self._domains[name])
+        domains = (
+            found if isinstance(found, list) else _members(found, state)
+            for found in self._domains[name]
+        )
         return itertools.product(*domains)
 
     def outcomes(self, actions, state):
@@ -85,9 +94,15 @@ class Oracle:
         empty = ()
         for text in filter(None, declared):
             ends = text.partition("Channels[")[2]
-            sorts = ends[6 : ends.index("]")].split(", ") if ends.startswith("tuple[") else ends.split(",")[:1]
+            sorts = (
+                ends[6 : ends.index("]")].split(", ")
+                if ends.startswith("tuple[")
+                else ends.split(",")[:1]
+            )
             keys = itertools.product(*(self.names[sort] for sort in sorts))
-            empty = (("net", Map({key if key[1:] else key[0]: Seq.empty(ChannelSlot) for key in keys})),)
+            empty = (
+                ("net", Map({key if key[1:] else key[0]: Seq.empty(ChannelSlot) for key in keys})),
+            )
         return [state for _, state in self.outcomes(["init"], empty)]
 
     def explore(self, effort: int) -> Graph:
@@ -131,36 +146,54 @@ class Oracle:
                 continue
             seen.add(key)
             after = graph.states[edge.after]
-            holds = self.value(name, graph.states[edge.before], self.frame(after)) if on_step else self.value(name, after)
+            holds = (
+                self.value(name, graph.states[edge.before], self.frame(after))
+                if on_step
+                else self.value(name, after)
+            )
             found = found or (None if holds else edge)
         return found
 
     def has_deadlock(self, graph, ends) -> bool:
         going_on = graph.at_edge | {edge.before for edge in graph.edges}
-        stuck = (s for i, s in enumerate(graph.states) if i not in going_on and graph.depths[i] < graph.depth)
+        stuck = (
+            s
+            for i, s in enumerate(graph.states)
+            if i not in going_on and graph.depths[i] < graph.depth
+        )
         return any(not any(self.value(name, state) for name in ends) for state in stuck)
 
     def refutes_mapping(self, graph, name, abstract: Oracle) -> bool:
         images = [tuple(sorted(self.value(name, state).items())) for state in graph.states]
-        activate(replace(active(), without=frozenset()))  # the abstract protocol keeps all its rules
+        activate(
+            replace(active(), without=frozenset())
+        )  # the abstract protocol keeps all its rules
         allowed = {None: set(abstract.initial())}
         for edge in graph.edges:
             before = None if edge.before is None else images[edge.before]
             if before not in allowed:
-                allowed[before] = {before, *(after for _, after in abstract.outcomes(abstract.actions, before))}
+                allowed[before] = {
+                    before,
+                    *(after for _, after in abstract.outcomes(abstract.actions, before)),
+                }
             if images[edge.after] not in allowed[before]:
                 return True
         return False
 
     def refutes_temporal(self, graph, name, kind) -> bool:
         """Whether a run violates a property although every action is weakly fair."""
-        steps = networkx.DiGraph((edge.before, edge.after) for edge in graph.edges if edge.before is not None)
+        steps = networkx.DiGraph(
+            (edge.before, edge.after) for edge in graph.edges if edge.before is not None
+        )
         steps.add_nodes_from(range(len(graph.states)))
         for arguments in self.arguments(name, ()):
             values = [self.value(name, state, *arguments) for state in graph.states]
             starts = {i for i in steps if kind != "eventually" or graph.depths[i] == 0}
             if kind == "leads_to":
-                starts, values = {i for i in steps if values[i][0]}, [promise for _, promise in values]
+                starts, values = (
+                    {i for i in steps if values[i][0]},
+                    [promise for _, promise in values],
+                )
             wrong = {i for i in steps if not values[i]}
             part = steps if kind == "eventually_always" else steps.subgraph(wrong)
             reached = set().union(*networkx.bfs_layers(part, sorted(starts & wrong)))
@@ -171,7 +204,11 @@ class Oracle:
 
     def _is_fair(self, graph, loop) -> bool:
         for action in self.actions:
-            moves = [e for e in graph.edges if e.action == action and e.before in loop and e.before != e.after]
+            moves = [
+                e
+                for e in graph.edges
+                if e.action == action and e.before in loop and e.before != e.after
+            ]
             if {e.before for e in moves} == loop and not any(e.after in loop for e in moves):
                 return False
         return not loop & graph.at_edge
@@ -194,5 +231,11 @@ def _domain(annotation, names):
 def _members(record, state):
     values = [value for _, value in state]
     values += [entry for value in values if type(value) is Map for _, entry in value.items()]
-    found = {member for value in values if type(value) is frozenset for member in value if type(member) is record}
+    found = {
+        member
+        for value in values
+        if type(value) is frozenset
+        for member in value
+        if type(member) is record
+    }
     return sorted(found, key=sort_key)

@@ -25,7 +25,13 @@ from spec.language.values import ChannelSlot
 from spec.quorums import majorities
 
 _FUTURE = "from __future__ import annotations\n"
-_SIZES = {"Node": (2, 2, 2, 2, 3), "Item": (1, 1, 2), "Term": (2, 2, 3), "Index": (1, 2, 2), "Clock": (2, 2, 3)}
+_SIZES = {
+    "Node": (2, 2, 2, 2, 3),
+    "Item": (1, 1, 2),
+    "Term": (2, 2, 3),
+    "Index": (1, 2, 2),
+    "Clock": (2, 2, 3),
+}
 _SAFETY = ("invariant", "lemma", "action_property")
 _EFFORT = {"messages": 2500, "liveness": 1000, "switches": 800}
 """The calls that the oracle may spend on a spec of a family; for the others, 400."""
@@ -65,11 +71,24 @@ class Draft:
         self.chance = chance = random.Random(f"{seed} {attempt}")
         family = family_of(seed)
         tree = ast.parse(text_of(seed, chance).replace(_FUTURE, ""))
-        self.renamed = rename(tree, chance, chance.choice([0.2, 1])) if dressed and chance.random() < 0.5 else {}
-        methods = [item for node in tree.body for item in getattr(node, "body", ()) if getattr(item, "decorator_list", ())]
-        self.kinds = {item.name: ast.unparse(item.decorator_list[0]).partition("(")[0] for item in methods}
+        self.renamed = (
+            rename(tree, chance, chance.choice([0.2, 1]))
+            if dressed and chance.random() < 0.5
+            else {}
+        )
+        methods = [
+            item
+            for node in tree.body
+            for item in getattr(node, "body", ())
+            if getattr(item, "decorator_list", ())
+        ]
+        self.kinds = {
+            item.name: ast.unparse(item.decorator_list[0]).partition("(")[0] for item in methods
+        }
         styles = Styles(tree, chance).apply(chance.choice([0, 1, 1, 2]) if dressed else 0)
-        self.case = Case(seed, family, folder / f"spec_{seed}{'' if dressed else '_plain'}.py", styles, attempt)
+        self.case = Case(
+            seed, family, folder / f"spec_{seed}{'' if dressed else '_plain'}.py", styles, attempt
+        )
         (folder / "shared_helper.py").write_text(PASSED)
         self.text = f"{_FUTURE}{ast.unparse(tree)}\n"
         self.case.path.write_text(self.text, encoding="utf-8")
@@ -97,10 +116,14 @@ class Draft:
         case.deadlock = not graph.undefined and oracle.has_deadlock(graph, self.named("may_end"))
         if temporal := self.named(*ir.TEMPORAL):
             self.append(f"P.weakly_fair = {tuple(oracle.actions)}")
-            case.not_live = graph.complete and any(oracle.refutes_temporal(graph, n, self.kinds[n]) for n in temporal)
+            case.not_live = graph.complete and any(
+                oracle.refutes_temporal(graph, n, self.kinds[n]) for n in temporal
+            )
         for name in self.named("refines"):
             case.abstract = self.names["Base"]
-            case.not_refined = oracle.refutes_mapping(graph, name, Oracle(case.abstract, oracle.actions, self.names))
+            case.not_refined = oracle.refutes_mapping(
+                graph, name, Oracle(case.abstract, oracle.actions, self.names)
+            )
         sizes = {sort_option(sort.__name__): size for sort, size in context.sizes.items()}
         sizes |= {name: int(value) for name, value in context.constants.items()}
         self.append(
@@ -110,16 +133,24 @@ class Draft:
             f"P.default_scope = Scope(**{{name: {sizes}[name] for name in (*P.scope_names(), *dict(P.ir.switches))}})",
             f"# The removed rules: {sorted(context.without)}",
         )
-        case.protocol = cls(without=tuple(rule for rule, _ in cls.ir.rules if rule in context.without))
+        case.protocol = cls(
+            without=tuple(rule for rule, _ in cls.ir.rules if rule in context.without)
+        )
         # A switch may take a true property out.
         left = {p.name for p in case.protocol.ir.properties} | {case.claim}
-        case.properties = [name for name in case.properties if name in left or case.family != "switches"]
+        case.properties = [
+            name for name in case.properties if name in left or case.family != "switches"
+        ]
         return case
 
     def _context(self) -> Context:
-        sorts = {self.names.get(self.renamed.get(name, name)): sizes for name, sizes in _SIZES.items()}
+        sorts = {
+            self.names.get(self.renamed.get(name, name)): sizes for name, sizes in _SIZES.items()
+        }
         self.case.sorts = [name for name in _SIZES if self.renamed.get(name, name) in self.names]
-        sizes = {sort: self.chance.choice(some) for sort, some in sorts.items() if sort} | {ChannelSlot: 2}
+        sizes = {sort: self.chance.choice(some) for sort, some in sorts.items() if sort} | {
+            ChannelSlot: 2
+        }
         without = frozenset(self.chance.choice([(), (), ("first-rule", "rule-2")]))
         constants = {self.renamed.get("f", "f"): self.chance.choice([0, 1])}
         if self.case.family == "switches":
@@ -146,15 +177,28 @@ class Draft:
             self._add_needle(oracle)
         case.properties += [case.claim] if case.claim else []
         for name in false:
-            self.append("for owner_ in P.__mro__:", f"    if {name!r} in vars(owner_): delattr(owner_, {name!r})")
+            self.append(
+                "for owner_ in P.__mro__:",
+                f"    if {name!r} in vars(owner_): delattr(owner_, {name!r})",
+            )
 
     def _add_needle(self, oracle) -> None:
         # The reductions need sets of messages, and history, that no property reads.
         unread = {self.renamed.get(name, name) for name in ("calls", "replies", "trail", "met")}
-        cores = dict.fromkeys(tuple(pair for pair in state if pair[0] not in unread) for state in self.case.graph.states)
+        cores = dict.fromkeys(
+            tuple(pair for pair in state if pair[0] not in unread)
+            for state in self.case.graph.states
+        )
         needle = Needle(self.chance.choice(list(cores)[-1 - len(cores) // 4 :]))
-        self.append("def needle(self) -> bool:", f"    return {needle.text()}", "P.needle = invariant(needle)")
-        self.case.claim, self.case.refuted = "needle", oracle.refutation(self.case.graph, "needle", False)
+        self.append(
+            "def needle(self) -> bool:",
+            f"    return {needle.text()}",
+            "P.needle = invariant(needle)",
+        )
+        self.case.claim, self.case.refuted = (
+            "needle",
+            oracle.refutation(self.case.graph, "needle", False),
+        )
         assert self.case.refuted
 
 

@@ -1,6 +1,6 @@
 """Runs one command on a random spec and on a rewriting of it. Both must give the same answer.
 
-    python tests/model_check/all_engines/relations.py 0 3000
+python tests/model_check/all_engines/relations.py 0 3000
 """
 
 from __future__ import annotations

@@ -53,7 +53,9 @@ class Claiming(Moving):
             return super().member(depth)
         if self.odds(40):
             name, domain = self.name("x"), self.pick(["quorums(Node)", "subsets(Node)"])
-            return f"({self.expr(set_of(NODE), 0, named=True)} in {{{name} for {name} in {domain}}})"
+            return (
+                f"({self.expr(set_of(NODE), 0, named=True)} in {{{name} for {name} in {domain}}})"
+            )
         kind = self.pick([TERM, INDEX, NODE])
         wanted, one, other = (self.expr(kind, depth - 1, named=True) for _ in range(3))
         return f"({wanted} in ({one}, {self.pick([other, other, 'None'])}))"
@@ -75,7 +77,9 @@ class Living(Endless):
     def protocol(self):
         lines = [super().protocol(), *self.property(5)]
         guard = f"require({self.compare(0)} or self.node == a0)"
-        lines += self.method("act_8", [("a0", NODE)], [guard, "self.term = next_in_ring(self.term)"], "action")
+        lines += self.method(
+            "act_8", [("a0", NODE)], [guard, "self.term = next_in_ring(self.term)"], "action"
+        )
         return "\n".join(lines) + "\n"
 
 
@@ -104,7 +108,9 @@ class Wide(Counting, Claiming):
         name, kind = self.pick(maps)
         same = f"return p0[{self.keys(kind, 1)}] == self.{name}[{self.keys(kind, 1)}]"
         lines = self.method("helper_9", [("p0", kind)], [same], "", "bool")
-        lines += self.method("claim_9", [], [f"return self.helper_9(self.{name})"], "invariant", "bool")
+        lines += self.method(
+            "claim_9", [], [f"return self.helper_9(self.{name})"], "invariant", "bool"
+        )
         return text + "\n".join(lines) + "\n"
 
     def declarations(self):
@@ -116,7 +122,10 @@ class Refining(Moving):
     """A variant with a mapping to its base. An action, or a part of the mapping, differs."""
 
     def protocol(self):
-        lines = [super().protocol().replace("class P(", "class Base("), "class P(Base, variant=True):"]
+        lines = [
+            super().protocol().replace("class P(", "class Base("),
+            "class P(Base, variant=True):",
+        ]
         values = {name: f"self.{name}" for name, _ in self.variables}
         name, kind = self.pick(self.variables)
         if self.odds(50):
@@ -128,7 +137,9 @@ class Refining(Moving):
         else:
             values[name] = f"(self.{name} if {self.expr(BOOL, 1)} else {self.expr(kind, 1)})"
         given = ", ".join(f"{name}={value}" for name, value in values.items())
-        lines += self.method("mapping_0", [], [f"return Base.state_of({given})"], "refines(Base)", "Base")
+        lines += self.method(
+            "mapping_0", [], [f"return Base.state_of({given})"], "refines(Base)", "Base"
+        )
         return "\n".join(lines) + "\n"
 
 
@@ -146,12 +157,20 @@ class Switched(Provable):
     def declarations(self):
         members = self.pick(["{a0}", "{a0, self.node}"])
         guard = self.pick(["self.on", f"decides(self.group, Set({members}))"])
-        body = [f"require({guard})", f"self.group = Group(Set({members}))", "self.marks[a0, self.term] = True"]
+        body = [
+            f"require({guard})",
+            f"self.group = Group(Set({members}))",
+            "self.marks[a0, self.term] = True",
+        ]
         lines = ["    on: Switch", "    group: Group", "    marks: Map[tuple[Node, Term], bool]"]
         return super().declarations() + lines + self.method("act_9", [("a0", NODE)], body, "action")
 
     def init_body(self):
-        return [*super().init_body(), "self.group = Group(Set({a}))", "self.marks = Map.filled((Node, Term), False)"]
+        return [
+            *super().init_body(),
+            "self.group = Group(Set({a}))",
+            "self.marks = Map.filled((Node, Term), False)",
+        ]
 
     def classes(self):
         test = "def decides(whole: Group, part: Set[Node]) -> bool: return is_majority(part, whole.voters)"
@@ -176,15 +195,26 @@ _READS_OF_MESSAGES = (
 
 def messengers(chance):
     """Nodes with sets of messages, for the reductions. Some actions only send, some look at all messages."""
-    text = re.sub("import .*", "import *", random_messengers.protocol(chance)).replace("Messengers", "P")
-    guard, change = chance.choice(random_messengers.OWN_GUARDS), chance.choice(random_messengers.OWN_STATEMENTS[:8])
+    text = re.sub("import .*", "import *", random_messengers.protocol(chance)).replace(
+        "Messengers", "P"
+    )
+    guard, change = (
+        chance.choice(random_messengers.OWN_GUARDS),
+        chance.choice(random_messengers.OWN_STATEMENTS[:8]),
+    )
     read, send = chance.choice(_READS_OF_MESSAGES), random_messengers.OWN_STATEMENTS[-1]
-    bodies = [f"require({guard}); {send}", f"require({read}); {chance.choice([change, change, send])}", f"if {read}: {change}"]
+    bodies = [
+        f"require({guard}); {send}",
+        f"require({read}); {chance.choice([change, change, send])}",
+        f"if {read}: {change}",
+    ]
     for number, (body, odds) in enumerate(zip(bodies, (0.6, 0.3, 0.1), strict=True), start=4):
         if chance.random() < odds:
             text += f"\n    @action\n    def act_{number}(self, n: Node) -> None:\n        {body}\n"
     if chance.random() < 0.4:
-        text = text.replace("if m.at > self.clock[n]:", "v1 = self.clock[n]\n        if m.at > v1:", 1)
+        text = text.replace(
+            "if m.at > self.clock[n]:", "v1 = self.clock[n]\n        if m.at > v1:", 1
+        )
     return text
 
 

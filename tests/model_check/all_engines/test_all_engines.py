@@ -30,7 +30,9 @@ SEEDS += tuple(range(IDIOMS_FROM, IDIOMS_FROM + len(TURNS) + 1))
 def test_all_engines_agree_with_cpython(tmp_path):
     reports = [compare_engines.compare(seed, tmp_path, ENGINES) for seed in SEEDS]
     assert [report.findings for report in reports if report.findings] == []
-    answered = {name for report in reports for name, answer in report.answers.items() if answer != "refused"}
+    answered = {
+        name for report in reports for name, answer in report.answers.items() if answer != "refused"
+    }
     assert answered == {"oracle", *ENGINES}
 
 
@@ -55,24 +57,36 @@ def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):
 
 PLANTED = {
     "interpreter": ("model_check.explore.interpreter.Checks.state", lambda self, state: ""),
-    "native": ("spec.language.operators.Operators._IfExp", lambda self, node, type_: self.parse(node.orelse, type_)),
+    "native": (
+        "spec.language.operators.Operators._IfExp",
+        lambda self, node, type_: self.parse(node.orelse, type_),
+    ),
     "bmc": ("model_check.bounded.unrolling.Unrolling.value", lambda self, prop: (TRUE, TRUE)),
-    "prove": ("model_check.prove.prover.Prover.discharge", lambda self, obligation: Discharge(obligation, "unsat")),
+    "prove": (
+        "model_check.prove.prover.Prover.discharge",
+        lambda self, obligation: Discharge(obligation, "unsat"),
+    ),
 }
 
 
 @pytest.mark.parametrize("engine", PLANTED)
 def test_a_planted_fault_is_found_although_a_witness_may_correct_it(engine, tmp_path, monkeypatch):
     monkeypatch.setattr(*PLANTED[engine])
-    assert any(engine in compare_engines.compare(seed, tmp_path, [engine]).findings for seed in range(30))
+    assert any(
+        engine in compare_engines.compare(seed, tmp_path, [engine]).findings for seed in range(30)
+    )
 
 
 @pytest.mark.long
 def test_the_command_goes_on_where_its_log_ends(tmp_path):
     log = tmp_path / "specs.ndjson"
     for end in ("110", "400"):
-        subprocess.run([sys.executable, compare_engines.__file__, "100", end, "--log", log], check=True)
-    assert [json.loads(line)["seed"] for line in log.read_text().splitlines()] == list(range(100, 400))
+        subprocess.run(
+            [sys.executable, compare_engines.__file__, "100", end, "--log", log], check=True
+        )
+    assert [json.loads(line)["seed"] for line in log.read_text().splitlines()] == list(
+        range(100, 400)
+    )
 
 
 def test_bmc_reports_a_step_without_a_value_whose_model_also_violates_a_property(load_spec):

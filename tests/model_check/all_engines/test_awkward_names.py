@@ -67,21 +67,39 @@ class Example(Protocol):
     def {invariant}(self) -> bool:
         return not self.{flag} or not all(self.{helper}({bound}) for {bound} in {sort})
 """
-ROLES = ("messages", "table", "flag", "field", "helper", "action", "invariant", "parameter", "local", "bound")
+ROLES = (
+    "messages",
+    "table",
+    "flag",
+    "field",
+    "helper",
+    "action",
+    "invariant",
+    "parameter",
+    "local",
+    "bound",
+)
 
 
 def names_from(turn):
     """In as many turns as there are words, each word takes each role."""
     names = {role: WORDS[(turn + i) % len(WORDS)] for i, role in enumerate(ROLES)}
     free = [name for name in CLASSES if name not in names.values()]
-    return names | {role: free[(turn + i) % len(free)] for i, role in enumerate(("sort", "enumeration", "record"))}
+    return names | {
+        role: free[(turn + i) % len(free)]
+        for i, role in enumerate(("sort", "enumeration", "record"))
+    }
 
 
 def assert_true_verdicts(names, load_spec):
     cls = load_spec(SPEC.format(**{"member": names["record"].strip("_"), **names})).Example
     cls.order = tuple(sort.cls for sort in cls.ir.sorts)
     protocol = cls(Scope(**dict.fromkeys(cls.scope_names(), 2)))
-    results = [check(protocol, engine="interpreter"), check(protocol), check(protocol, symmetry=True)]
+    results = [
+        check(protocol, engine="interpreter"),
+        check(protocol),
+        check(protocol, symmetry=True),
+    ]
     assert [result.distinct_states for result in results] == [9, 9, 6]
     results += [check(protocol, eager=True), check(protocol, cover=True)]
     assert [result.warnings for result in results] == [[]] * 5
@@ -96,7 +114,10 @@ def assert_true_verdicts(names, load_spec):
             check_provable(cls)
         return
     prover = Prover(cls, frozenset(), Limits())
-    answers = [prover.discharge(Obligation(name, names["invariant"])).result for name in (names["action"], "deliver")]
+    answers = [
+        prover.discharge(Obligation(name, names["invariant"])).result
+        for name in (names["action"], "deliver")
+    ]
     assert answers == ["unsat", "sat"]
 
 
@@ -114,7 +135,13 @@ def uncompiled(monkeypatch):
         yield
 
 
-@pytest.mark.parametrize("turn", [turn if turn in (0, 1, 25) else pytest.param(turn, marks=pytest.mark.long) for turn in range(len(WORDS))])
+@pytest.mark.parametrize(
+    "turn",
+    [
+        turn if turn in (0, 1, 25) else pytest.param(turn, marks=pytest.mark.long)
+        for turn in range(len(WORDS))
+    ],
+)
 def test_each_word_in_each_role(turn, load_spec):
     assert_true_verdicts(names_from(turn), load_spec)
 
@@ -127,7 +154,10 @@ def test_a_variable_may_have_the_name_of_a_method_of_every_protocol(turn, load_s
 
 @pytest.mark.parametrize("role", ["table", "flag"])
 def test_one_name_in_several_roles(role, load_spec):
-    assert_true_verdicts(names_from(0) | dict.fromkeys((role, "field", "parameter", "bound", "member"), "same"), load_spec)
+    assert_true_verdicts(
+        names_from(0) | dict.fromkeys((role, "field", "parameter", "bound", "member"), "same"),
+        load_spec,
+    )
 
 
 ZERO = """

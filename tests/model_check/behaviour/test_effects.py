@@ -17,11 +17,23 @@ MESSAGES = {"vote_requests", "vote_replies", "append_requests", "append_replies"
 def test_a_step_writes_the_entries_of_its_first_parameter_and_sets_of_messages(action):
     for variable, key in writes(action.body):
         if SPEC.variable(variable).kind != "history":
-            assert key == action.parameters[0].name if SPEC.variable(variable).keys else variable in MESSAGES
+            assert (
+                key == action.parameters[0].name
+                if SPEC.variable(variable).keys
+                else variable in MESSAGES
+            )
 
 
 def test_every_variable_is_compared_or_only_enables_steps():
-    compared = {"current_term", "voted_for", "role", "commit_index", "snapshot_index", "log", *MESSAGES}
+    compared = {
+        "current_term",
+        "voted_for",
+        "role",
+        "commit_index",
+        "snapshot_index",
+        "log",
+        *MESSAGES,
+    }
     # What a candidate or a leader knows of others. The spec takes in each message that arrives, so it knows at least what the node knows.
     knowledge = {"votes_granted", "next_index", "match_index", "counted"}
     assert compared | knowledge == {v.name for v in SPEC.variables if v.kind != "history"}

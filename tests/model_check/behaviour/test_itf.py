@@ -60,7 +60,10 @@ def test_the_library_of_the_format_reads_it(protocol):
     found = itf_py.trace_from_json(json.loads(itf.write(trace)))
     assert found.vars == [v.name for v in protocol.ir.variables]
     assert len(found.states) == len(trace.steps) + 1
-    assert [s.meta.get("action") for s in found.states] == [None, *(step.action for step, _ in trace.steps)]
+    assert [s.meta.get("action") for s in found.states] == [
+        None,
+        *(step.action for step, _ in trace.steps),
+    ]
     for theirs, ours in zip(found.states, trace.states, strict=True):
         for variable in protocol.ir.variables:
             compare(theirs.values[variable.name], getattr(ours, variable.name))
@@ -71,7 +74,9 @@ def compare(theirs, ours):
     if isinstance(ours, Map):
         assert len(theirs) == len(ours.items())
         for key, value in ours.items():
-            compare(theirs[tuple(repr(k) for k in key) if isinstance(key, tuple) else repr(key)], value)
+            compare(
+                theirs[tuple(repr(k) for k in key) if isinstance(key, tuple) else repr(key)], value
+            )
     elif isinstance(ours, frozenset):
         assert isinstance(theirs, frozenset)
         assert len(theirs) == len(ours)
@@ -89,7 +94,11 @@ def test_values_have_the_forms_of_the_format():
     assert itf.encode(Set({b, a})) == {"#set": ["n1", "n2"]}
     assert itf.encode(Map({(a, b): True})) == {"#map": [[{"#tup": ["n1", "n2"]}, True]]}
     assert itf.encode(Seq(Index, 0, (a, b))) == ["n1", "n2"]
-    assert itf.encode(Window(Index, 1, (a,))) == {"tag": "Window", "after": {"#bigint": "1"}, "entries": ["n1"]}
+    assert itf.encode(Window(Index, 1, (a,))) == {
+        "tag": "Window",
+        "after": {"#bigint": "1"},
+        "entries": ["n1"],
+    }
 
 
 def test_every_type_is_decoded():
@@ -101,14 +110,25 @@ def test_every_type_is_decoded():
         (SetType(SetType(node)), Set({Set({Node(0)}), Set()})),
         (SeqType(index, node), Seq(Index, 0, (Node(1), Node(0)))),
         (WindowType(index, node), Window(Index, 1, (Node(1),))),
-        (key, Map({(a, b): Term(1) if a == b else None for a in (Node(0), Node(1)) for b in (Node(0), Node(1))})),
+        (
+            key,
+            Map(
+                {
+                    (a, b): Term(1) if a == b else None
+                    for a in (Node(0), Node(1))
+                    for b in (Node(0), Node(1))
+                }
+            ),
+        ),
     ]
     for type_, value in values:
         assert itf.decode(protocol, type_, itf.encode(value)) == value
         assert itf.decode(protocol, type_, json.loads(json.dumps(itf.encode(value)))) == value
     shuffled = itf.encode(values[-1][1])
     shuffled["#map"].reverse()
-    assert [k for k, _ in itf.decode(protocol, key, shuffled).items()] == [k for k, _ in values[-1][1].items()]
+    assert [k for k, _ in itf.decode(protocol, key, shuffled).items()] == [
+        k for k, _ in values[-1][1].items()
+    ]
 
 
 NESTED = functools.reduce(lambda inner, _: [inner], range(2_000), [])
@@ -116,7 +136,23 @@ NESTED = functools.reduce(lambda inner, _: [inner], range(2_000), [])
 
 @pytest.mark.parametrize(
     "data",
-    [3, -1, 0.5, math.inf, True, "n1", {"#bigint": "99"}, {"#bigint": 1.0}, {"#bigint": "9" * 5_000}, {"tag": "None"}, [], {"#set": ["n1"]}, None, {}, NESTED],
+    [
+        3,
+        -1,
+        0.5,
+        math.inf,
+        True,
+        "n1",
+        {"#bigint": "99"},
+        {"#bigint": 1.0},
+        {"#bigint": "9" * 5_000},
+        {"tag": "None"},
+        [],
+        {"#set": ["n1"]},
+        None,
+        {},
+        NESTED,
+    ],
     ids=lambda data: f"{data!r:.20}" if data is not NESTED else "nested",
 )
 def test_data_of_another_type_are_refused(data):
@@ -132,8 +168,14 @@ def test_data_of_another_type_are_refused(data):
         ("[" * 100_000, "not a trace: its values are nested too deeply"),
         ("[]", "not a trace that Ionian wrote"),
         ('{"vars": [], "states": []}', "not a trace that Ionian wrote"),
-        ('{"#meta": {"ionian": {"spec": "paxos", "scope": {"a": 0.5}, "without": [], "quorums": {}, "property": ""}}, "states": [{}]}', "whole number"),
-        ('{"#meta": {"ionian": {"spec": "paxos", "scope": {}, "without": [], "quorums": {}, "property": ""}}, "states": []}', "at least one state"),
+        (
+            '{"#meta": {"ionian": {"spec": "paxos", "scope": {"a": 0.5}, "without": [], "quorums": {}, "property": ""}}, "states": [{}]}',
+            "whole number",
+        ),
+        (
+            '{"#meta": {"ionian": {"spec": "paxos", "scope": {}, "without": [], "quorums": {}, "property": ""}}, "states": []}',
+            "at least one state",
+        ),
     ],
 )
 def test_other_files_are_refused(text, message):
@@ -160,9 +202,16 @@ def test_a_changed_file_is_no_behaviour():
     def start(data):
         del data["states"][0]
 
-    assert first_wrong_step(protocol, itf.read(changed(trace, forget), protocol)).startswith("step 3 is not a step of the protocol: ")
-    assert "is not a step of the protocol" in first_wrong_step(protocol, itf.read(changed(trace, jump), protocol))
-    assert first_wrong_step(protocol, itf.read(changed(trace, start), protocol)) == "state 0 is not an initial state of the protocol"
+    assert first_wrong_step(protocol, itf.read(changed(trace, forget), protocol)).startswith(
+        "step 3 is not a step of the protocol: "
+    )
+    assert "is not a step of the protocol" in first_wrong_step(
+        protocol, itf.read(changed(trace, jump), protocol)
+    )
+    assert (
+        first_wrong_step(protocol, itf.read(changed(trace, start), protocol))
+        == "state 0 is not an initial state of the protocol"
+    )
 
 
 def test_a_step_outside_the_protocol_names_its_state():

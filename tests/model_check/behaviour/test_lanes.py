@@ -98,7 +98,11 @@ def test_raft_reads_like_the_paper() -> None:
 
 def test_each_client_request_has_a_value_of_its_own() -> None:
     """The search has one value. The run has two, so that it shows which write was committed, and which one replaces it."""
-    (result,) = [run_experiment(Raft, e).result for e in EXPERIMENTS["Raft"] if e.rule == "truncate on conflict"]
+    (result,) = [
+        run_experiment(Raft, e).result
+        for e in EXPERIMENTS["Raft"]
+        if e.rule == "truncate on conflict"
+    ]
     assert result.trace is not None
     assert result.trace.origin.protocol is not None
     assert result.explanation is not None
@@ -115,26 +119,39 @@ def test_each_client_request_has_a_value_of_its_own() -> None:
         "n2 -> n1  AppendEntries, term 2: v2",
     ]
     values = dict(result.explanation.values)
-    assert (values["self.log[n][i]"], values["self.committed[i]"]) == ("Entry(term=1, value=v1)", "Entry(term=2, value=v2)")
+    assert (values["self.log[n][i]"], values["self.committed[i]"]) == (
+        "Entry(term=1, value=v1)",
+        "Entry(term=2, value=v2)",
+    )
 
 
 def test_a_run_that_needs_equal_values_stays_as_it_was_found(load_spec) -> None:
     """Two writers may only write the same value, so there is no run with two."""
-    text = LOCK.replace("holder: Option[Process]", "holder: Option[Process]\n    written: Set[Value]").replace("Sort, action", "Set, Sort, action")
+    text = LOCK.replace(
+        "holder: Option[Process]", "holder: Option[Process]\n    written: Set[Value]"
+    ).replace("Sort, action", "Set, Sort, action")
     text = text.replace("class Place", 'class Value(Sort):\n    """A value."""\n\nclass Place')
     text = text.replace("self.holder = None", "self.holder = None\n        self.written = Set()")
     text = text.replace("enter(self, p: Process)", "enter(self, p: Process, v: Value)").replace(
-        "self.holder = p", "require(all(w == v for w in self.written))\n        self.written |= {v}\n        self.holder = p"
+        "self.holder = p",
+        "require(all(w == v for w in self.written))\n        self.written |= {v}\n        self.holder = p",
     )
     protocol = load_spec(text).Lock(Scope(process=2, value=1))
     result = check(protocol, engine="interpreter")
     assert result.trace is not None
     assert result.explanation is not None
-    assert with_distinct_values(protocol, result.trace, result.explanation) == (result.trace, result.explanation)
+    assert with_distinct_values(protocol, result.trace, result.explanation) == (
+        result.trace,
+        result.explanation,
+    )
 
 
 def test_a_note_says_which_condition_the_rule_checks_in_the_words_of_the_spec() -> None:
-    (result,) = [run_experiment(Raft, e).result for e in EXPERIMENTS["Raft"] if e.rule == "candidate's log must be up to date"]
+    (result,) = [
+        run_experiment(Raft, e).result
+        for e in EXPERIMENTS["Raft"]
+        if e.rule == "candidate's log must be up to date"
+    ]
     assert result.trace is not None
     assert result.trace.origin.protocol is not None
     assert rule_notes(result.trace.origin.protocol, result.trace) == {
@@ -145,16 +162,43 @@ def test_a_note_says_which_condition_the_rule_checks_in_the_words_of_the_spec() 
 
 def test_equal_commands_of_two_terms_are_told_apart() -> None:
     """`ionian check` keeps to the values that the user allows. Then the report says how the two entries differ."""
-    values = (("self.log[n][i]", "Entry(term=1, value=v1)"), ("self.committed[i]", "Entry(term=2, value=v1)"))
+    values = (
+        ("self.log[n][i]", "Entry(term=1, value=v1)"),
+        ("self.committed[i]", "Entry(term=2, value=v1)"),
+    )
     out = Console(file=io.StringIO(), width=80)
-    print_explanation(out, Explanation("log_matching", "", "raft.py:1", "self.log[n][i] == self.committed[i]", "raft.py:2", (), values))
-    assert "  Not the same Entry: term differs. In this small scope, both have value=v1.\n" in out.file.getvalue()  # type: ignore[attr-defined]  # a StringIO
+    print_explanation(
+        out,
+        Explanation(
+            "log_matching",
+            "",
+            "raft.py:1",
+            "self.log[n][i] == self.committed[i]",
+            "raft.py:2",
+            (),
+            values,
+        ),
+    )
+    assert (
+        "  Not the same Entry: term differs. In this small scope, both have value=v1.\n"
+        in out.file.getvalue()
+    )  # type: ignore[attr-defined]  # a StringIO
 
 
 def test_a_message_leads_back_to_the_step_that_sent_it() -> None:
     trace = check(VOTE_TWICE, engine="interpreter", symmetry=True).trace
     assert trace is not None
-    assert [row.sent for row in diagram(VOTE_TWICE, trace).rows] == [None, None, None, 2, 1, 4, 3, None, None]
+    assert [row.sent for row in diagram(VOTE_TWICE, trace).rows] == [
+        None,
+        None,
+        None,
+        2,
+        1,
+        4,
+        3,
+        None,
+        None,
+    ]
 
 
 def test_a_protocol_without_captions_is_shown_by_its_calls_and_variables(load_spec) -> None:
@@ -172,16 +216,23 @@ def test_a_protocol_without_captions_is_shown_by_its_calls_and_variables(load_sp
 
 def test_a_start_that_is_chosen_is_shown(load_spec) -> None:
     """With several initial states, nobody knows the first one without being told."""
-    text = LOCK.replace("def init(self)", "def init(self, first: Process)").replace("{p: False for p in Process}", "{p: p == first for p in Process}")
+    text = LOCK.replace("def init(self)", "def init(self, first: Process)").replace(
+        "{p: False for p in Process}", "{p: p == first for p in Process}"
+    )
     trace = check(load_spec(text).Lock(), engine="interpreter").trace
     assert trace is not None
     assert shown(trace, 100)[1] == "   0  outside tired  outside tired=False  all start"
 
 
 def test_a_protocol_without_nodes_has_no_lanes() -> None:
-    trace = check(Consensus(Scope(value=2), without=("choose only once",)), engine="interpreter").trace
+    trace = check(
+        Consensus(Scope(value=2), without=("choose only once",)), engine="interpreter"
+    ).trace
     assert trace is not None
-    assert shown(trace)[3:] == ["   2  choose(v=v2)  chosen: + v2", "      ^ with the rule: not possible (w = v1, chosen = {v1})"]
+    assert shown(trace)[3:] == [
+        "   2  choose(v=v2)  chosen: + v2",
+        "      ^ with the rule: not possible (w = v1, chosen = {v1})",
+    ]
 
 
 def test_a_narrow_terminal_shows_each_step_with_its_own_node() -> None:
@@ -196,7 +247,11 @@ def test_a_narrow_terminal_shows_each_step_with_its_own_node() -> None:
 def test_each_counterexample_shows_where_its_rule_was_needed(protocol: type[Protocol]) -> None:
     """Were there no such step, the protocol with the rule would take the same steps, and be violated, too."""
     for experiment in EXPERIMENTS[protocol.__name__]:
-        if experiment.quorums or experiment.scope.sizes.get("term", 0) > 1 or experiment.scope.sizes.get("ballot", 0) > 2:
+        if (
+            experiment.quorums
+            or experiment.scope.sizes.get("term", 0) > 1
+            or experiment.scope.sizes.get("ballot", 0) > 2
+        ):
             continue
         result = run_experiment(protocol, experiment).result
         assert result.trace is not None
@@ -212,19 +267,40 @@ def test_each_counterexample_shows_where_its_rule_was_needed(protocol: type[Prot
 def test_every_caption_of_the_shipped_specs_can_be_written(name: str) -> None:
     """Each at its first step in a small scope, from a state in which the action is possible."""
     cls = find_protocol(name)
-    sizes = {"node": 1 if name == "etcd-raft" else 2, "acceptor": 2, "ballot": 1, "term": 1, "index": 1}
-    protocol = cls(Scope(**{sort: sizes.get(sort, size) for sort, size in (cls.default_scope or Scope()).sizes.items()}))
+    sizes = {
+        "node": 1 if name == "etcd-raft" else 2,
+        "acceptor": 2,
+        "ballot": 1,
+        "term": 1,
+        "index": 1,
+    }
+    protocol = cls(
+        Scope(
+            **{
+                sort: sizes.get(sort, size)
+                for sort, size in (cls.default_scope or Scope()).sizes.items()
+            }
+        )
+    )
     waiting = {a.name for a in protocol.ir.actions if a.caption}
     level, known = protocol.initial_states(), set(protocol.initial_states())
     while waiting and level and len(known) < 2_000:
-        found = [(state, step, after) for state in level for step, after in protocol.successors(state)]
+        found = [
+            (state, step, after) for state in level for step, after in protocol.successors(state)
+        ]
         for state, step, after in found:
             if step.action in waiting:
                 waiting.remove(step.action)
-                caption = diagram(protocol, Trace(Origin.of(protocol), state, ((step, after),))).rows[1].caption
+                caption = (
+                    diagram(protocol, Trace(Origin.of(protocol), state, ((step, after),)))
+                    .rows[1]
+                    .caption
+                )
                 assert caption
                 assert "{" not in caption
-        level = [after for after in dict.fromkeys(after for _, _, after in found) if after not in known]
+        level = [
+            after for after in dict.fromkeys(after for _, _, after in found) if after not in known
+        ]
         known |= set(level)
     assert waiting <= NOT_SO_SOON
 
@@ -237,7 +313,9 @@ REFUSALS = [
 
 
 @pytest.mark.parametrize(("written", "found", "named"), REFUSALS)
-def test_a_wrong_caption_is_refused_when_the_spec_is_read(load_spec, written: str, found: str, named: str) -> None:
+def test_a_wrong_caption_is_refused_when_the_spec_is_read(
+    load_spec, written: str, found: str, named: str
+) -> None:
     with pytest.raises(SpecError) as caught:
         load_spec(LOCK.replace("@action\n    def enter", f"{written}\n    def enter"))
     assert found in str(caught.value)

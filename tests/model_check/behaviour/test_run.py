@@ -113,7 +113,10 @@ def test_a_refusal_names_the_conjunct_and_its_values():
     run = elected()
     assert run.take("timeout", N2)
     refusal = run.refusal("handle_vote_reply", N2, VoteReply(Term(1), N2, N1, True))
-    assert str(refusal.step) == "handle_vote_reply(n=n2, m=VoteReply(term=1, voter=n2, candidate=n1, vote_granted=True))"
+    assert (
+        str(refusal.step)
+        == "handle_vote_reply(n=n2, m=VoteReply(term=1, voter=n2, candidate=n1, vote_granted=True))"
+    )
     assert refusal.conjunct == "m.candidate == n"
     assert refusal.values == (("m.candidate", "n1"), ("n", "n2"))
     assert run.take("timeout", N1) is False
@@ -134,7 +137,10 @@ def test_a_refusal_names_its_rule_and_place():
     file, line = refusal.place.split(":")
     source = Path(spec.raft.__file__)
     assert source.samefile(file)
-    assert 'require(m.term >= self.current_term[n], rule="ignore stale-term messages")' in source.read_text().splitlines()[int(line) - 1]
+    assert (
+        'require(m.term >= self.current_term[n], rule="ignore stale-term messages")'
+        in source.read_text().splitlines()[int(line) - 1]
+    )
 
 
 def test_a_refusal_of_a_quantifier_gives_the_values_that_falsify_it():
@@ -157,13 +163,18 @@ def show_promise() -> str:
 
 def test_a_message_that_was_never_sent():
     run = elected()
-    call = AppendEntries(Term(1), N1, Index(0), Term(0), run.state.log[N1].window(Index(0), Index(0)), Index(0))
+    call = AppendEntries(
+        Term(1), N1, Index(0), Term(0), run.state.log[N1].window(Index(0), Index(0)), Index(0)
+    )
     assert run.take("append_entries", N1, N2, Index(0))
     assert run.take("handle_append_entries", N2, call)
     assert not run.take("handle_append_reply", N1, AppendReply(Term(1), N2, True, Index(1)))
     refusal = run.refusal("handle_append_reply", N1, AppendReply(Term(1), N2, True, Index(1)))
     assert refusal.conjunct == "m in self.append_replies"
-    assert refusal.values[1] == ("nearest of the 1 in self.append_replies", "AppendReply(term=1, follower=n2, success=True, match_index=0)")
+    assert refusal.values[1] == (
+        "nearest of the 1 in self.append_replies",
+        "AppendReply(term=1, follower=n2, success=True, match_index=0)",
+    )
 
 
 def test_steps_beyond_the_scope():
@@ -179,8 +190,15 @@ def test_steps_beyond_the_scope():
 
 def test_a_set_that_is_no_quorum():
     run = Run(Voting(Scope(acceptor=3, ballot=1, value=1)))
-    act = next(a for a in run.protocol.ir.actions if any("Quorum" in type(b.domain).__name__ for b in a.parameters))
-    arguments = [frozenset({Acceptor(0)}) if "Quorum" in type(b.domain).__name__ else b.type.cls(0) for b in act.parameters]
+    act = next(
+        a
+        for a in run.protocol.ir.actions
+        if any("Quorum" in type(b.domain).__name__ for b in a.parameters)
+    )
+    arguments = [
+        frozenset({Acceptor(0)}) if "Quorum" in type(b.domain).__name__ else b.type.cls(0)
+        for b in act.parameters
+    ]
     assert not run.take(act.name, *arguments)
     assert "in quorums(Acceptor)" in run.refusal(act.name, *arguments).conjunct
 
@@ -191,7 +209,9 @@ def test_arguments_that_cannot_be():
         run.take("client_request", N1, 3)
     with pytest.raises(TypeError, match="Raft.timeout takes n; got 2 arguments"):
         run.take("timeout", N1, N2)
-    with pytest.raises(ValueError, match="Raft has no action `elect`; its actions are timeout, handle_request_vote"):
+    with pytest.raises(
+        ValueError, match="Raft has no action `elect`; its actions are timeout, handle_request_vote"
+    ):
         run.take("elect", N1)
     with pytest.raises(ValueError, match=r"client_request\(n=n1, v=v1\) is enabled"):
         run.refusal("client_request", N1, Value(0))
@@ -206,7 +226,9 @@ def test_an_undefined_step_is_an_error_of_the_spec(load_spec):
         "    @action\n    def down(self) -> None:\n        '''Down.'''\n        self.seen |= {self.level}\n        self.level = self.level - 1\n"
     )
     run = Run(module.Odd(Scope(level=2)))
-    with pytest.raises(SpecError, match="step down\\(\\) is undefined: `self.level = self.level - 1`"):
+    with pytest.raises(
+        SpecError, match="step down\\(\\) is undefined: `self.level = self.level - 1`"
+    ):
         run.take("down")
     assert run.value("seen") == frozenset()
 
@@ -230,7 +252,12 @@ def test_properties_are_asked_for():
 
 
 def test_an_action_property_is_asked_of_each_step():
-    run = Run(Raft(Scope(node=2, term=1, index=1, value=1), without=("leader needs a majority", "ignore stale-term messages")))
+    run = Run(
+        Raft(
+            Scope(node=2, term=1, index=1, value=1),
+            without=("leader needs a majority", "ignore stale-term messages"),
+        )
+    )
     assert violations(run, 0) == []
     mark = run.mark()
     assert run.take("timeout", N1)

@@ -38,7 +38,10 @@ def test_lanes_link_each_receipt_to_its_sender():
     trace, queue, expected = Trace(Origin.of(protocol), protocol.initial_state()), [], {}
     for number in range(1, 200):
         step, after = chance.choice(list(protocol.successors(trace.states[-1])))
-        trace, i = replace(trace, steps=(*trace.steps, (step, after))), int(dict(step.arguments).get("i", 0)) - 1
+        trace, i = (
+            replace(trace, steps=(*trace.steps, (step, after))),
+            int(dict(step.arguments).get("i", 0)) - 1,
+        )
         match step.action:
             case "send":
                 queue.append(number)

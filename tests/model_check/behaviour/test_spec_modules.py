@@ -89,12 +89,16 @@ def test_the_witness_alone_catches_stale_bytecode(head, file, old, new, tmp_path
     for name in ("counter", "counter_limit"):
         monkeypatch.setitem(sys.modules, name, None)  # so that the test's module goes with it
         del sys.modules[name]
-    with pytest.raises(SpecError, match=rf"{file}:1:1: Python runs an older text of this file; delete .*\.pyc"):
+    with pytest.raises(
+        SpecError, match=rf"{file}:1:1: Python runs an older text of this file; delete .*\.pyc"
+    ):
         importlib.import_module("counter").Counter()
 
 
 def test_two_folders_with_files_of_the_same_names(tmp_path):
-    low, high = (write(tmp_path / str(limit), "from counter_limit import LIMIT", limit) for limit in (3, 6))
+    low, high = (
+        write(tmp_path / str(limit), "from counter_limit import LIMIT", limit) for limit in (3, 6)
+    )
     assert [verdict(path) for path in (low, high, low)] == ["holds", "violated", "holds"]
 
 
@@ -107,12 +111,17 @@ def test_a_refinement_in_two_files(module, order, tmp_path, monkeypatch):
     (tmp_path / "same.py").write_text(SAME.format(module=module))
     found = {name: find_protocol(str(tmp_path / name)) for name in order}
     assert refine(found["same.py"](), found["counter.py"], engine="interpreter").verdict == "holds"
-    assert issubclass(with_templates(found["same.py"])[0], found["counter.py"]), "--suggest derives a class from them"
+    assert issubclass(with_templates(found["same.py"])[0], found["counter.py"]), (
+        "--suggest derives a class from them"
+    )
 
 
 @pytest.mark.parametrize("folder", ["my_specs", "spec", "my-specs.d"])
 @pytest.mark.parametrize("is_package", [False, True])
-@pytest.mark.parametrize("head", ["from ..counter_limit import LIMIT", "from .. import counter_limit as c\nLIMIT = c.LIMIT"])
+@pytest.mark.parametrize(
+    "head",
+    ["from ..counter_limit import LIMIT", "from .. import counter_limit as c\nLIMIT = c.LIMIT"],
+)
 def test_relative_imports(folder, is_package, head, tmp_path):
     root = tmp_path / folder
     write(root, "")

@@ -53,17 +53,35 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
             "engine max_depth depth bounds symmetry property explanation trace depth_seconds clauses properties not_checked cross_check objection",
             id="bmc",
         ),
-        pytest.param(induct, BROKEN, "engine k goals counterexample_to_induction violation bounded not_checked cross_check objection", id="induct"),
+        pytest.param(
+            induct,
+            BROKEN,
+            "engine k goals counterexample_to_induction violation bounded not_checked cross_check objection",
+            id="induct",
+        ),
     ],
 )
-def test_the_keys_of_json_stay(run: Callable[[Protocol], EngineResult], protocol: Protocol, keys: str) -> None:
+def test_the_keys_of_json_stay(
+    run: Callable[[Protocol], EngineResult], protocol: Protocol, keys: str
+) -> None:
     result = run(protocol)
     found = json.loads(json.dumps(result.to_json()))
     assert set(found) == {*ORIGIN.split(), *keys.split()}
     assert found["verdict"] == result.verdict == ("violated" if protocol is BROKEN else "holds")
     if "explanation" in found:
-        assert set(found["explanation"]) == {"place", "conjunct", "conjunct_place", "given", "values"}
+        assert set(found["explanation"]) == {
+            "place",
+            "conjunct",
+            "conjunct_place",
+            "given",
+            "values",
+        }
 
 
 def test_the_worst_of_several_verdicts_decides_the_exit_status() -> None:
-    assert [worst_status(statuses) for statuses in ({0}, {0, 3}, {0, 1, 3}, {0, 1, 2, 3})] == [0, 3, 1, 2]
+    assert [worst_status(statuses) for statuses in ({0}, {0, 3}, {0, 1, 3}, {0, 1, 2, 3})] == [
+        0,
+        3,
+        1,
+        2,
+    ]

@@ -46,7 +46,9 @@ def steps(protocol: Protocol, state: State) -> dict[Step, State | str]:
     return {step: after for step, after in found.items() if after is not None}
 
 
-def value_of(protocol: Protocol, prop: ir.Property, state: State, after: State | None) -> bool | str:
+def value_of(
+    protocol: Protocol, prop: ir.Property, state: State, after: State | None
+) -> bool | str:
     """A property's value under the interpreter."""
     try:
         with guarded(protocol, "property", state):
@@ -59,12 +61,19 @@ def folded_step(encoder: Encoder, state: State, step: Step) -> State | str | Non
     """A step with constant state and arguments."""
     action = encoder.protocol.ir.action(step.action)
     executor = finite_steps.Executor(encoder.algebra, encoder.domains.state(state))
-    arguments = [encoder.domains.constant(p.type, v) for p, (_, v) in zip(action.parameters, step.arguments, strict=True)]
+    arguments = [
+        encoder.domains.constant(p.type, v)
+        for p, (_, v) in zip(action.parameters, step.arguments, strict=True)
+    ]
     taken, after = encoder.run(executor, action, TRUE, arguments)
     assert {taken.enabled, taken.undefined} <= {TRUE, FALSE}, f"{step} does not fold to a constant"
     if taken.undefined == TRUE:
         return UNDEFINED
-    return encoder.domains.decode_state(Answer("sat", encoder.circuit), after) if taken.enabled == TRUE else None
+    return (
+        encoder.domains.decode_state(Answer("sat", encoder.circuit), after)
+        if taken.enabled == TRUE
+        else None
+    )
 
 
 def agree_folded(protocol: Protocol, state: State, mask_limit: int = MASK_LIMIT) -> int:
@@ -76,16 +85,24 @@ def agree_folded(protocol: Protocol, state: State, mask_limit: int = MASK_LIMIT)
         for step in protocol.choices(action, state):
             expected = of_interpreter(protocol, state, step)
             found = folded_step(encoder, state, step)
-            assert found == expected, f"{step} in\n{state}\nencoding:\n{found}\ninterpreter:\n{expected}"
+            assert found == expected, (
+                f"{step} in\n{state}\nencoding:\n{found}\ninterpreter:\n{expected}"
+            )
             count += 1
             if isinstance(expected, State):
                 afters.append(expected)
     for prop in protocol.ir.properties:
         for after in afters[:3] if prop.on_step else [None]:
-            holds, undefined = encoder.holds(prop, encoder.domains.state(state), None if after is None else encoder.domains.state(after))
+            holds, undefined = encoder.holds(
+                prop,
+                encoder.domains.state(state),
+                None if after is None else encoder.domains.state(after),
+            )
             expected_value = value_of(protocol, prop, state, after)
             found_value = UNDEFINED if undefined == TRUE else holds == TRUE
-            assert found_value == expected_value, f"{prop.name} in\n{state}\nencoding: {found_value}, interpreter: {expected_value}"
+            assert found_value == expected_value, (
+                f"{prop.name} in\n{state}\nencoding: {found_value}, interpreter: {expected_value}"
+            )
     return count
 
 
@@ -97,7 +114,10 @@ class Solved:
         self.solver = Solver(self.encoder.circuit)
         arbitrary = Arbitrary(self.encoder, MOST_MEMBERS)
         self.state = arbitrary.state()
-        for condition in (*arbitrary.valid, self.encoder.same(self.state, self.encoder.domains.state(state))):
+        for condition in (
+            *arbitrary.valid,
+            self.encoder.same(self.state, self.encoder.domains.state(state)),
+        ):
             self.solver.require(condition)
 
     def steps(self) -> dict[Step, State | str]:
@@ -110,11 +130,15 @@ class Solved:
             step = move.decode(self.encoder.domains, answer)
             assert step not in found, f"{step} found twice"
             undefined = answer.value(move.undefined)
-            found[step] = UNDEFINED if undefined else self.encoder.domains.decode_state(answer, move.after)
+            found[step] = (
+                UNDEFINED if undefined else self.encoder.domains.decode_state(answer, move.after)
+            )
             taken = next(t for t in move.actions if t.action.name == step.action)
             equal = [
                 self.encoder.algebra.equal(v, self.encoder.domains.constant(p.type, given))
-                for v, p, (_, given) in zip(taken.arguments, taken.action.parameters, step.arguments, strict=True)
+                for v, p, (_, given) in zip(
+                    taken.arguments, taken.action.parameters, step.arguments, strict=True
+                )
             ]
             self.solver.require(-self.encoder.circuit.all_of((taken.literal, *equal)))
         assert answer.verdict == "unsat"
@@ -122,40 +146,66 @@ class Solved:
 
     def value(self, prop: ir.Property, after: State | None) -> bool | str:
         """A property's value: the solver says which of its values is possible, and exactly one must be."""
-        holds, undefined = self.encoder.holds(prop, self.state, None if after is None else self.encoder.domains.state(after))
+        holds, undefined = self.encoder.holds(
+            prop, self.state, None if after is None else self.encoder.domains.state(after)
+        )
         circuit = self.encoder.circuit
-        cases: dict[Any, int] = {UNDEFINED: undefined, True: circuit.both(holds, -undefined), False: circuit.both(-holds, -undefined)}
-        possible = [value for value, literal in cases.items() if self.solver.check(literal).verdict == "sat"]
+        cases: dict[Any, int] = {
+            UNDEFINED: undefined,
+            True: circuit.both(holds, -undefined),
+            False: circuit.both(-holds, -undefined),
+        }
+        possible = [
+            value for value, literal in cases.items() if self.solver.check(literal).verdict == "sat"
+        ]
         assert len(possible) == 1, f"{prop.name} may be {possible}"
         return possible[0]
 
 
-def agree_solved(protocol: Protocol, state: State, chance: random.Random, mask_limit: int = MASK_LIMIT) -> int:
+def agree_solved(
+    protocol: Protocol, state: State, chance: random.Random, mask_limit: int = MASK_LIMIT
+) -> int:
     """Compare by solving; the number of steps compared. AssertionError where the two differ."""
     solved = Solved(protocol, state, mask_limit)
     expected = steps(protocol, state)
     afters = [s for s in expected.values() if isinstance(s, State)]
     for prop in protocol.ir.properties:
-        for after in [chance.choice(afters)] if prop.on_step and afters else [None] * (not prop.on_step):
+        for after in (
+            [chance.choice(afters)] if prop.on_step and afters else [None] * (not prop.on_step)
+        ):
             found, wanted = solved.value(prop, after), value_of(protocol, prop, state, after)
-            assert found == wanted, f"{prop.name} in\n{state}\nencoding: {found}, interpreter: {wanted}"
+            assert found == wanted, (
+                f"{prop.name} in\n{state}\nencoding: {found}, interpreter: {wanted}"
+            )
     found_steps = solved.steps()
     assert found_steps == expected, f"in\n{state}\nencoding: {found_steps}\ninterpreter: {expected}"
     return len(expected)
 
 
-def random_case(chance: random.Random, loose: bool, folder: Path, counting: bool = False) -> tuple[Protocol, list[State]] | None:
+def random_case(
+    chance: random.Random, loose: bool, folder: Path, counting: bool = False
+) -> tuple[Protocol, list[State]] | None:
     """A random protocol at a random small scope with random rules removed, an initial state and arbitrary ones; None where the language refuses it."""
     try:
         cls = load((Counting if counting else Generator)(chance, loose).protocol(), folder).P
     except SpecError:
         return None
-    sizes = {"node": chance.choice([1, 2, 3]), "item": chance.choice([1, 2]), "term": chance.choice([2, 3]), "index": chance.choice([1, 2])}
+    sizes = {
+        "node": chance.choice([1, 2, 3]),
+        "item": chance.choice([1, 2]),
+        "term": chance.choice([2, 3]),
+        "index": chance.choice([1, 2]),
+    }
     protocol = at_scope(cls, chance, sizes)
-    return protocol, [*protocol.initial_states()[:1], *(random_state(protocol, chance) for _ in range(2))]
+    return protocol, [
+        *protocol.initial_states()[:1],
+        *(random_state(protocol, chance) for _ in range(2)),
+    ]
 
 
-def agree_at_random(seed_of: random.Random, loose: bool, solved: bool, folder: Path, counting: bool = False) -> int:
+def agree_at_random(
+    seed_of: random.Random, loose: bool, solved: bool, folder: Path, counting: bool = False
+) -> int:
     """Compare one random protocol in some of its states; the number of steps compared."""
     case = random_case(seed_of, loose, folder, counting)
     if case is None:

@@ -29,8 +29,17 @@ def _forgets(self: Evaluator, e: ir.Append) -> Value:
     return self.value(e.sequence)
 
 
-def _keeps_its_own(self: Evaluator, sequence: Entries, window: Entries, last: Any, kept: list[Literal]) -> Entries:
-    return Entries(sequence.after, last, tuple(new if own is None else own for own, new in zip(sequence.entries, window.entries, strict=True)))
+def _keeps_its_own(
+    self: Evaluator, sequence: Entries, window: Entries, last: Any, kept: list[Literal]
+) -> Entries:
+    return Entries(
+        sequence.after,
+        last,
+        tuple(
+            new if own is None else own
+            for own, new in zip(sequence.entries, window.entries, strict=True)
+        ),
+    )
 
 
 def _eager(self: Evaluator, e: ir.Junction) -> Value:
@@ -39,7 +48,9 @@ def _eager(self: Evaluator, e: ir.Junction) -> Value:
 
 
 def _any_set(self: Evaluator, e: ir.IsQuorum) -> Value:
-    return Truth(self.circuit.any_of(literal for literal, _ in self.algebra.members(self.value(e.members))))
+    return Truth(
+        self.circuit.any_of(literal for literal, _ in self.algebra.members(self.value(e.members)))
+    )
 
 
 def _none_decides(original: Callable[..., Truth]) -> Callable[..., Value]:
@@ -94,7 +105,10 @@ def _ignores_the_value(original: Callable[..., Literal]) -> Callable[..., Litera
 
 
 def _one_too_many(self: Algebra, value: Entries, position: int) -> Literal:
-    return self.circuit.both(self.circuit.any_of(value.after.literals[:position]), self.circuit.any_of(value.last.literals[position - 1 :]))
+    return self.circuit.both(
+        self.circuit.any_of(value.after.literals[:position]),
+        self.circuit.any_of(value.last.literals[position - 1 :]),
+    )
 
 
 def _guards_are_lost(original: Callable[..., None]) -> Callable[..., None]:

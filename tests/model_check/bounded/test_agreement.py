@@ -31,7 +31,10 @@ FOLDED = 80
 @pytest.mark.parametrize("solved", [False, True], ids=["folded", "solved"])
 def test_random_protocols(how: str, solved: bool, tmp_path: Path) -> None:
     loose = how != "defined"
-    compared = sum(agree_at_random(random.Random(seed), loose, solved, tmp_path) for seed in range(30 if solved else FOLDED))
+    compared = sum(
+        agree_at_random(random.Random(seed), loose, solved, tmp_path)
+        for seed in range(30 if solved else FOLDED)
+    )
     assert compared > 100
 
 
@@ -39,7 +42,10 @@ def test_random_protocols(how: str, solved: bool, tmp_path: Path) -> None:
 @pytest.mark.parametrize("loose", [False, True], ids=["defined", "perhaps undefined"])
 @pytest.mark.parametrize("solved", [False, True], ids=["folded", "solved"])
 def test_random_protocols_that_count(loose: bool, solved: bool, tmp_path: Path) -> None:
-    compared = sum(agree_at_random(random.Random(seed), loose, solved, tmp_path, counting=True) for seed in range(20 if solved else 60))
+    compared = sum(
+        agree_at_random(random.Random(seed), loose, solved, tmp_path, counting=True)
+        for seed in range(20 if solved else 60)
+    )
     assert compared > 100
 
 
@@ -48,7 +54,9 @@ def test_random_protocols_that_count(loose: bool, solved: bool, tmp_path: Path) 
 @pytest.mark.parametrize("solved", [False, True], ids=["folded", "solved"])
 def test_random_protocols_long(seed: int, solved: bool, tmp_path: Path) -> None:
     for number in range(seed, seed + (100 if solved else 400)):
-        agree_at_random(random.Random(number), number % 2 == 0, solved, tmp_path, counting=number % 3 == 0)
+        agree_at_random(
+            random.Random(number), number % 2 == 0, solved, tmp_path, counting=number % 3 == 0
+        )
 
 
 @pytest.mark.slow
@@ -57,7 +65,12 @@ def test_by_hypothesis(solved: bool, tmp_path: Path) -> None:
     """Drawn by Hypothesis, which gives a small protocol where the two differ."""
 
     @seeded(7)
-    @settings(max_examples=10 if solved else 30, deadline=None, database=None, suppress_health_check=list(HealthCheck))
+    @settings(
+        max_examples=10 if solved else 30,
+        deadline=None,
+        database=None,
+        suppress_health_check=list(HealthCheck),
+    )
     @given(st.randoms(use_true_random=False), st.booleans())
     def agree(chance: random.Random, loose: bool) -> None:
         agree_at_random(chance, loose, solved, tmp_path)
@@ -81,7 +94,9 @@ def shipped(chance: random.Random, cls: type[Protocol], scope: Scope) -> Protoco
     return cls(scope, without=tuple(r for r, _ in cls.ir.rules if chance.random() < 0.2))
 
 
-@pytest.mark.parametrize(("cls", "scope"), [(c, s) for c, s, _ in SMALL], ids=lambda x: getattr(x, "__name__", ""))
+@pytest.mark.parametrize(
+    ("cls", "scope"), [(c, s) for c, s, _ in SMALL], ids=lambda x: getattr(x, "__name__", "")
+)
 def test_shipped_protocols_folded(cls: type[Protocol], scope: Scope) -> None:
     chance = random.Random(1)
     for length in (0, 3, 6, 9):
@@ -140,7 +155,9 @@ class Counter(Protocol):
 '''
 
 
-def test_what_comes_after_the_end_of_the_scope_is_not_evaluated(load_spec: Callable[[str], ModuleType]) -> None:
+def test_what_comes_after_the_end_of_the_scope_is_not_evaluated(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
     """Neither in a guard nor in what follows it."""
     counter = load_spec(LEAVES_FIRST).Counter
     for rounds, undefined in ((1, 0), (2, 4)):
@@ -184,7 +201,9 @@ class Twins(Protocol):
 '''
 
 
-def test_a_member_counts_once(load_spec: Callable[[str], ModuleType], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_member_counts_once(
+    load_spec: Callable[[str], ModuleType], monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Also where a set is a list of slots, two of which hold the same member."""
     protocol = load_spec(TWINS).Twins()
     (state,) = protocol.initial_states()
@@ -200,7 +219,9 @@ def is_caught(name: str, folder: Path, count: int = 400) -> bool:
     with mutants.applied(name):
         for seed in range(count):
             try:
-                agree_at_random(random.Random(seed), loose, solved, folder, name in mutants.COUNTING)
+                agree_at_random(
+                    random.Random(seed), loose, solved, folder, name in mutants.COUNTING
+                )
             except Exception:  # a mutant may break anything
                 return True
     return False

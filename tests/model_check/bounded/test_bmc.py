@@ -40,7 +40,9 @@ def broken(protocol: type[Protocol], experiment: Experiment, depth: int) -> BmcR
     """An experiment of `ionian break`, by bounded model checking."""
     removed = () if experiment.quorums else (experiment.rule,)
     at_scope = protocol(experiment.scope, without=removed, quorums=experiment.quorums)
-    return bmc(at_scope, depth, constraints=experiment.constraints, properties=experiment.properties)
+    return bmc(
+        at_scope, depth, constraints=experiment.constraints, properties=experiment.properties
+    )
 
 
 # These two take a few seconds each.
@@ -48,7 +50,13 @@ DEEP_IN_PAXOS = ("keep the promise", "adopt the value of the highest vote")
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("experiment", [pytest.param(e, marks=pytest.mark.long if e.rule in DEEP_IN_PAXOS else (), id=e.rule) for e in EXPERIMENTS["Paxos"]])
+@pytest.mark.parametrize(
+    "experiment",
+    [
+        pytest.param(e, marks=pytest.mark.long if e.rule in DEEP_IN_PAXOS else (), id=e.rule)
+        for e in EXPERIMENTS["Paxos"]
+    ],
+)
 def test_each_rule_of_paxos(experiment: Experiment) -> None:
     wanted, length = PAXOS[experiment.rule]
     found = broken(Paxos, experiment, 13)
@@ -87,13 +95,22 @@ def test_the_solver_finds_the_second_half_of_the_deepest_runs(experiment: Experi
     assert run is not None
     protocol = Raft(run.origin.scope, without=(experiment.rule,))
     found = bmc(protocol, length, start=run.until(length // 2))
-    assert (found.verdict, found.property, found.depth) == ("violated", wanted, length - length // 2)
+    assert (found.verdict, found.property, found.depth) == (
+        "violated",
+        wanted,
+        length - length // 2,
+    )
 
 
 @pytest.mark.slow
 def test_with_all_rules_nothing_is_violated() -> None:
     found = bmc(Paxos(Scope(acceptor=3, ballot=2, value=2)), 13)
-    assert (found.verdict, found.depth, found.trace, len(found.depth_seconds)) == ("holds", 13, None, 14)
+    assert (found.verdict, found.depth, found.trace, len(found.depth_seconds)) == (
+        "holds",
+        13,
+        None,
+        14,
+    )
     assert found.ordered_sorts == ("Acceptor", "Value")
     assert bmc(Raft(Scope(node=3, term=2, index=1, value=1)), 7).verdict == "holds"
 
@@ -150,10 +167,17 @@ def test_a_wrong_answer_of_the_solver_is_not_believed(monkeypatch: pytest.Monkey
         bmc(Paxos(Scope(acceptor=2, ballot=1, value=1)), 6)
 
 
-def test_a_step_that_cpython_takes_otherwise_is_an_error_of_the_encoding(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_step_that_cpython_takes_otherwise_is_an_error_of_the_encoding(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     protocol = Consensus(Scope(value=2), without=("choose only once",))
-    monkeypatch.setattr(Domains, "decode_state", lambda self, answer, variables: protocol.initial_states()[0])
-    with pytest.raises(EngineError, match=r"CPython takes step 1 of the solver's behaviour, choose\(v=v1\), otherwise"):
+    monkeypatch.setattr(
+        Domains, "decode_state", lambda self, answer, variables: protocol.initial_states()[0]
+    )
+    with pytest.raises(
+        EngineError,
+        match=r"CPython takes step 1 of the solver's behaviour, choose\(v=v1\), otherwise",
+    ):
         bmc(protocol, 3)
 
 
@@ -246,7 +270,10 @@ class Chosen(Protocol):
 '''
 
 
-@pytest.mark.parametrize(("guard", "verdict", "depth"), [("a != b", "violated", 1), ("a == b", "violated", 2), ("False", "no initial state", None)])
+@pytest.mark.parametrize(
+    ("guard", "verdict", "depth"),
+    [("a != b", "violated", 1), ("a == b", "violated", 2), ("False", "no initial state", None)],
+)
 def test_guards_in_init(load_spec, guard: str, verdict: str, depth: int) -> None:
     protocol = load_spec(GUARDED_INIT.format(guard=guard)).Chosen(Scope(node=3))
     if not protocol.initial_states():
@@ -267,7 +294,20 @@ def test_options_that_do_not_fit_are_refused() -> None:
 def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     json_file, itf_file = tmp_path / "result.json", tmp_path / "trace.itf.json"
     arguments = ["bmc", "consensus", "--values", "2", "--depth", "3"]
-    assert run([*arguments, "--without", "choose only once", "--json", str(json_file), "--itf", str(itf_file)]) == 1
+    assert (
+        run(
+            [
+                *arguments,
+                "--without",
+                "choose only once",
+                "--json",
+                str(json_file),
+                "--itf",
+                str(itf_file),
+            ]
+        )
+        == 1
+    )
     assert "VIOLATED  agreement after 2 steps, the fewest from the start" in capsys.readouterr().out
     found = json.loads(json_file.read_text())
     assert {k: found[k] for k in ("spec", "scope", "engine", "verdict", "depth", "property")} == {
@@ -278,10 +318,16 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
     assert len(itf.parse(itf_file.read_text()).states) == 3
     assert run(["replay", str(itf_file)]) == 0
     assert run(arguments) == 0
-    assert "HOLDS  within this scope for 3 steps; longer behaviours were not checked" in (shown := capsys.readouterr().out)
+    assert "HOLDS  within this scope for 3 steps; longer behaviours were not checked" in (
+        shown := capsys.readouterr().out
+    )
     assert "clauses" not in shown
     assert run([*arguments, "--stats"]) == 0
-    assert re.search(r"^steps  seconds\n0 .*\n1 .*\n2 .*\n3 .*\n\d+ clauses", capsys.readouterr().out, flags=re.MULTILINE)
+    assert re.search(
+        r"^steps  seconds\n0 .*\n1 .*\n2 .*\n3 .*\n\d+ clauses",
+        capsys.readouterr().out,
+        flags=re.MULTILINE,
+    )
     assert run(["bmc", "raft", "--nodes", "3", "--depth", "40", "--timeout", "1"]) == 3
     assert "INCONCLUSIVE  stopped: timeout; no violation within" in capsys.readouterr().out
     assert run(["bmc", "consensus"]) == 2

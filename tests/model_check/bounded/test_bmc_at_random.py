@@ -23,7 +23,9 @@ from spec.language import IonianError, Protocol, Scope, Set, Sort, action, invar
 DEPTH = 3
 
 
-def first_reached(protocol: Protocol, witness: ir.Property, constraints: tuple[str, ...]) -> int | None:
+def first_reached(
+    protocol: Protocol, witness: ir.Property, constraints: tuple[str, ...]
+) -> int | None:
     """The depth at which a witness is first reached: where its negation, taken for a property, is first violated."""
     negated = replace(witness, body=ir.Not(type=witness.body.type, operand=witness.body))
     search = engine._Search(protocol, DEPTH, constraints, (negated,), None, None)
@@ -63,14 +65,25 @@ def compared(seeds: range, folder: Path) -> Counter[str]:
         case = random_case(chance, False, folder)
         if case is not None:
             protocol, _ = case
-            compare(protocol, tuple(p.name for p in protocol.ir.of_kind("constraint") if chance.random() < 0.5), found)
+            compare(
+                protocol,
+                tuple(p.name for p in protocol.ir.of_kind("constraint") if chance.random() < 0.5),
+                found,
+            )
     return found
 
 
 @pytest.mark.slow
 def test_verdicts_and_depths(tmp_path: Path) -> None:
     found = compared(range(150), tmp_path)
-    for what in ("violated after 0", "violated after 1", "witness after 0", "witness after 1", "witness after 2", "witness after None"):
+    for what in (
+        "violated after 0",
+        "violated after 1",
+        "witness after 0",
+        "witness after 1",
+        "witness after 2",
+        "witness after None",
+    ):
         assert found[what] > 0, found
 
 

@@ -24,7 +24,9 @@ def test_an_interrupted_proof_reports_what_it_has_discharged(tmp_path) -> None:
     def begun(shown: str) -> bool:
         return re.search(r"[1-9]\d* of \d+ obligations proved", shown) is not None
 
-    status, shown = interrupted(["prove", "raft", "--jobs", "2", "--json", str(file)], tmp_path, begun)
+    status, shown = interrupted(
+        ["prove", "raft", "--jobs", "2", "--json", str(file)], tmp_path, begun
+    )
     assert status == 3
     assert re.search(r"INCONCLUSIVE  interrupted with \d+ obligations open", shown)
     assert "Traceback" not in shown
@@ -37,14 +39,26 @@ def test_an_interrupted_proof_reports_what_it_has_discharged(tmp_path) -> None:
 @pytest.mark.parametrize(
     ("command", "begun", "covered"),
     [
-        (["bmc", "raft", "--nodes", "3", "--terms", "3", "--depth", "40"], "no violation within", "; no violation within"),
-        (["induct", "raft", "--nodes", "3", "--terms", "4", "--index", "3", "--slots", "8"], "inductive", "election_safety"),
+        (
+            ["bmc", "raft", "--nodes", "3", "--terms", "3", "--depth", "40"],
+            "no violation within",
+            "; no violation within",
+        ),
+        (
+            ["induct", "raft", "--nodes", "3", "--terms", "4", "--index", "3", "--slots", "8"],
+            "inductive",
+            "election_safety",
+        ),
     ],
     ids=["bmc", "induct"],
 )
-def test_a_bounded_check_says_how_far_it_came(command: list[str], begun: str, covered: str, tmp_path) -> None:
+def test_a_bounded_check_says_how_far_it_came(
+    command: list[str], begun: str, covered: str, tmp_path
+) -> None:
     file = tmp_path / "result.json"
-    status, shown = interrupted([*command, "--json", str(file)], tmp_path, lambda shown: begun in shown)
+    status, shown = interrupted(
+        [*command, "--json", str(file)], tmp_path, lambda shown: begun in shown
+    )
     assert status == 3
     assert "INCONCLUSIVE  stopped: interrupted" in shown
     assert covered in shown
@@ -67,7 +81,11 @@ def test_so_does_one_that_has_hardly_begun(monkeypatch, capsys) -> None:
 def test_even_while_the_packages_are_imported() -> None:
     pressed = "class Pressed:\n    def find_spec(*_): raise KeyboardInterrupt"
     done = subprocess.run(
-        [sys.executable, "-c", f"import sys\nfrom ionian import __main__ as ionian\n{pressed}\nsys.meta_path.insert(0, Pressed)\nionian.main()"],
+        [
+            sys.executable,
+            "-c",
+            f"import sys\nfrom ionian import __main__ as ionian\n{pressed}\nsys.meta_path.insert(0, Pressed)\nionian.main()",
+        ],
         cwd=ROOT,
         capture_output=True,
         text=True,
@@ -90,12 +108,24 @@ sys.exit(run(sys.argv[1:]))
 @pytest.mark.parametrize(
     ("command", "covered"),
     [
-        (["bmc", "raft", "--nodes", "3", "--terms", "3", "--index", "2", "--depth", "9"], "INCONCLUSIVE  stopped: out of memory; no violation within"),
-        (["induct", "raft", "--nodes", "3", "--terms", "3", "--index", "2"], "INCONCLUSIVE  stopped: out of memory"),
+        (
+            ["bmc", "raft", "--nodes", "3", "--terms", "3", "--index", "2", "--depth", "9"],
+            "INCONCLUSIVE  stopped: out of memory; no violation within",
+        ),
+        (
+            ["induct", "raft", "--nodes", "3", "--terms", "3", "--index", "2"],
+            "INCONCLUSIVE  stopped: out of memory",
+        ),
     ],
     ids=["bmc", "induct"],
 )
 def test_a_solver_without_memory_is_inconclusive(command: list[str], covered: str) -> None:
-    done = subprocess.run([sys.executable, "-c", IN_LITTLE_MEMORY, *command], cwd=ROOT, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [sys.executable, "-c", IN_LITTLE_MEMORY, *command],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     assert (done.returncode, done.stderr) == (3, "")
     assert covered in done.stdout

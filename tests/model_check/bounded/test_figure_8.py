@@ -37,7 +37,13 @@ UNTIL_A_MAJORITY_HOLDS_IT = """
 def behaviour(protocol: Raft) -> Trace:
     """The steps of the figure, which the rule does not touch."""
     (initial,) = protocol.initial_states()
-    return Trace(Origin.of(protocol), initial, tuple(follow(protocol, initial, TWO_LEADERS_AND_THE_FIRST_AGAIN, UNTIL_A_MAJORITY_HOLDS_IT)))
+    return Trace(
+        Origin.of(protocol),
+        initial,
+        tuple(
+            follow(protocol, initial, TWO_LEADERS_AND_THE_FIRST_AGAIN, UNTIL_A_MAJORITY_HOLDS_IT)
+        ),
+    )
 
 
 def test_the_page_begins_at_these_steps() -> None:
@@ -55,7 +61,9 @@ def test_with_the_rule_nothing_is_violated_from_there() -> None:
 def test_induction_finds_the_step_at_once() -> None:
     """A state that satisfies every lemma of the proof, and in it a leader that commits an entry of an earlier term because a majority holds it."""
     removed = frozenset({RaftProof.rule_named(RULE)})
-    found = SmallClusters(RaftProof, removed).find(Obligation("advance_commit", "commit_points_are_justified"), 60.0)
+    found = SmallClusters(RaftProof, removed).find(
+        Obligation("advance_commit", "commit_points_are_justified"), 60.0
+    )
     assert found is not None
     cti = found.counterexample(RaftProof, removed)
     (before, after), arguments = cti.states, dict(cti.steps[0].arguments)

@@ -40,7 +40,11 @@ def inductive_by_hand(protocol: Protocol, states: list) -> dict[str, bool]:
         for _, after in protocol.successors(state):
             for prop in protocol.ir.properties:
                 if prop.name in found:
-                    found[prop.name] &= protocol.holds(prop, state, after) if prop.on_step else protocol.holds(prop, after)
+                    found[prop.name] &= (
+                        protocol.holds(prop, state, after)
+                        if prop.on_step
+                        else protocol.holds(prop, after)
+                    )
     return found
 
 
@@ -62,14 +66,20 @@ def all_states(protocol: Protocol) -> list:
 
 @pytest.mark.parametrize(
     ("protocol", "count"),
-    [(Consensus(Scope(value=3)), 8), (ReplicatedLog(Scope(term=2, index=1, value=2)), 7), (Voting(Scope(acceptor=2, ballot=2, value=1)), 2**4 * 3**2)],
+    [
+        (Consensus(Scope(value=3)), 8),
+        (ReplicatedLog(Scope(term=2, index=1, value=2)), 7),
+        (Voting(Scope(acceptor=2, ballot=2, value=1)), 2**4 * 3**2),
+    ],
     ids=lambda x: type(x).__name__,
 )
 def test_it_finds_what_trying_every_state_finds(protocol: Protocol, count: int) -> None:
     states = all_states(protocol)
     assert len(states) == count
     found = induct(protocol)
-    assert {name: word == "inductive" for name, (word, _) in found.goals.items() if name != DEFINED} == inductive_by_hand(protocol, states)
+    assert {
+        name: word == "inductive" for name, (word, _) in found.goals.items() if name != DEFINED
+    } == inductive_by_hand(protocol, states)
 
 
 def test_inductive_invariants_hold() -> None:
@@ -81,10 +91,19 @@ def test_inductive_invariants_hold() -> None:
 def test_a_counterexample_to_induction_is_no_violation() -> None:
     found = induct(SMALL_PAXOS)
     assert (found.verdict, found.violation) == ("inconclusive", None)
-    assert {name: word for name, (word, _) in found.goals.items()} == {"agreement": "not inductive", "validity": "inductive", "stability": "inductive"}
+    assert {name: word for name, (word, _) in found.goals.items()} == {
+        "agreement": "not inductive",
+        "validity": "inductive",
+        "stability": "inductive",
+    }
     cti = found.counterexample
     assert cti is not None
-    assert (cti.goal, cti.reachable, len(cti.states), len(cti.steps)) == ("agreement", "not reachable", 2, 1)
+    assert (cti.goal, cti.reachable, len(cti.states), len(cti.steps)) == (
+        "agreement",
+        "not reachable",
+        2,
+        1,
+    )
     before, after = cti.states
     assert SMALL_PAXOS.step(before, cti.steps[0]) == after
     agreement = next(p for p in Paxos.ir.properties if p.name == "agreement")
@@ -94,7 +113,9 @@ def test_a_counterexample_to_induction_is_no_violation() -> None:
     assert cti.explanation.conjunct == "v == w"
 
 
-def test_in_a_larger_space_compiled_code_looks_for_the_first_state(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_in_a_larger_space_compiled_code_looks_for_the_first_state(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     """And finds what CPython finds."""
     protocol = Consensus(Scope(value=2), without=("choose only once",))
     found = []
@@ -103,7 +124,10 @@ def test_in_a_larger_space_compiled_code_looks_for_the_first_state(monkeypatch: 
         found.append(induct(protocol, properties=("agreement",)).counterexample)
     assert found[0] is not None
     assert found[0] == found[1]
-    assert (found[0].reachable, found[0].searched) == ("reachable", "3 states up to symmetry, depth 2")
+    assert (found[0].reachable, found[0].searched) == (
+        "reachable",
+        "3 states up to symmetry, depth 2",
+    )
 
 
 class NothingChosen(Consensus):
@@ -129,13 +153,17 @@ def test_a_lemma_makes_it_inductive() -> None:
     ],
     ids=["paxos", "raft"],
 )
-def test_with_the_lemmas_of_their_proofs_the_protocols_are_inductive_at_a_scope_too(protocol: Protocol) -> None:
+def test_with_the_lemmas_of_their_proofs_the_protocols_are_inductive_at_a_scope_too(
+    protocol: Protocol,
+) -> None:
     found = induct(protocol, slots=2)
     assert found.verdict == "holds"
     assert {p.name for p in protocol.ir.of_kind("invariant")} < found.goals.keys()
 
 
-def test_where_the_first_state_is_reachable_it_is_a_violation(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_where_the_first_state_is_reachable_it_is_a_violation(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path))
     found = induct(Consensus(Scope(value=2), without=("choose only once",)))
     assert found.verdict == "violated"
@@ -155,7 +183,11 @@ def test_the_search_for_the_first_state_has_a_limit() -> None:
 
 def test_an_interrupted_search_for_the_first_state_is_said(monkeypatch: pytest.MonkeyPatch) -> None:
     search = induction._Attempt._searched
-    monkeypatch.setattr(induction._Attempt, "_searched", lambda self, *given: (replace(search(self, *given)[0], stopped="interrupted"), False))
+    monkeypatch.setattr(
+        induction._Attempt,
+        "_searched",
+        lambda self, *given: (replace(search(self, *given)[0], stopped="interrupted"), False),
+    )
     found = induct(Paxos(Scope(acceptor=2, ballot=2, value=2)))
     assert found.counterexample is not None
     assert (found.verdict, found.stopped) == ("inconclusive", "interrupted")
@@ -184,23 +216,38 @@ def test_the_base_case_may_fail() -> None:
 
 
 def test_large_sets_are_bounded_and_the_result_says_so() -> None:
-    found = induct(Raft(Scope(node=3, term=1, index=2, value=1)), properties=("terms_never_decrease",), slots=2)
+    found = induct(
+        Raft(Scope(node=3, term=1, index=2, value=1)), properties=("terms_never_decrease",), slots=2
+    )
     assert found.goals["terms_never_decrease"][0] == "inductive"
     assert found.bounded == ("append_requests",)
     assert found.to_json()["bounded"] == {"append_requests": 2}
 
 
-def test_a_property_that_rests_on_untested_invariants_does_not_hold(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_property_that_rests_on_untested_invariants_does_not_hold(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     """`validity` is inductive, but `agreement` is assumed, too."""
     found = induct(SMALL_PAXOS, properties=("validity",))
-    assert (found.goals["validity"][0], found.untested, found.verdict) == ("inductive", ("agreement",), "inconclusive")
-    assert run(["induct", "paxos", "--acceptors", "2", "--ballots", "2", "--property", "validity"]) == 3
+    assert (found.goals["validity"][0], found.untested, found.verdict) == (
+        "inductive",
+        ("agreement",),
+        "inconclusive",
+    )
+    assert (
+        run(["induct", "paxos", "--acceptors", "2", "--ballots", "2", "--property", "validity"])
+        == 3
+    )
     says = "INCONCLUSIVE assumed without proof: agreement; inductive only if all properties are"
     assert says in " ".join(capsys.readouterr().out.split())
-    assert induct(Consensus(Scope(value=2)), properties=("agreement",)).verdict == "holds", "it is the only invariant"
+    assert induct(Consensus(Scope(value=2)), properties=("agreement",)).verdict == "holds", (
+        "it is the only invariant"
+    )
 
 
-def test_a_step_without_a_value_is_shown_with_cpython_s_words(load_spec: Callable[[str], ModuleType]) -> None:
+def test_a_step_without_a_value_is_shown_with_cpython_s_words(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
     """It has no state after it, and starts in a state that is not reachable."""
     found = induct(load_spec(LESS_THAN_NONE.replace("START", "False")).Down(Scope(count=2)))
     cti = found.counterexample
@@ -210,8 +257,12 @@ def test_a_step_without_a_value_is_shown_with_cpython_s_words(load_spec: Callabl
     assert "`self.at = self.at - 1`" in cti.without_value
 
 
-def test_a_reachable_step_without_a_value_is_an_error_of_the_spec(load_spec: Callable[[str], ModuleType]) -> None:
-    with pytest.raises(SpecError, match="`self.at = self.at - 1`: Count 0 has no element before it"):
+def test_a_reachable_step_without_a_value_is_an_error_of_the_spec(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
+    with pytest.raises(
+        SpecError, match="`self.at = self.at - 1`: Count 0 has no element before it"
+    ):
         induct(load_spec(LESS_THAN_NONE.replace("START", "True")).Down(Scope(count=2)))
 
 
@@ -253,15 +304,29 @@ def test_options_that_do_not_fit_are_refused() -> None:
 def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file = tmp_path / "result.json"
     assert run(["induct", "replicated-log", "--json", str(file)]) == 0
-    assert "HOLDS  within this scope: all 3 properties are inductive together" in capsys.readouterr().out
+    assert (
+        "HOLDS  within this scope: all 3 properties are inductive together"
+        in capsys.readouterr().out
+    )
     assert run(["induct", "replicated-log", "--stats"]) == 0
-    assert re.search(r"^append_only +inductive +\d\.\d\d$", capsys.readouterr().out, flags=re.MULTILINE)
+    assert re.search(
+        r"^append_only +inductive +\d\.\d\d$", capsys.readouterr().out, flags=re.MULTILINE
+    )
     found = json.loads(file.read_text())
-    assert (found["engine"], found["verdict"], found["counterexample_to_induction"]) == ("induction", "holds", None)
+    assert (found["engine"], found["verdict"], found["counterexample_to_induction"]) == (
+        "induction",
+        "holds",
+        None,
+    )
     assert run(["induct", "paxos", "--ballots", "2", "--json", str(file)]) == 3
     shown = capsys.readouterr().out
-    assert "Counterexample to induction: a step from some state, perhaps not a reachable one\n   0  a state that satisfies all invariants" in shown
-    assert "State 0 is not reachable at this scope, so this is not a violation" in " ".join(shown.split())
+    assert (
+        "Counterexample to induction: a step from some state, perhaps not a reachable one\n   0  a state that satisfies all invariants"
+        in shown
+    )
+    assert "State 0 is not reachable at this scope, so this is not a violation" in " ".join(
+        shown.split()
+    )
     assert "Violated" not in shown
     found = json.loads(file.read_text())
     assert found["counterexample_to_induction"]["reachable"] == "not reachable"

@@ -22,7 +22,22 @@ from model_check.behaviour.verdict import EngineError, confirm
 from model_check.explore.contract import Outcome, Progress, Violation
 from model_check.explore.interpreter import explore
 from spec.consensus import Consensus
-from spec.language import IonianError, Map, Option, Ordered, Position, Protocol, Scope, Seq, Sort, SpecError, action, action_property, invariant, witness
+from spec.language import (
+    IonianError,
+    Map,
+    Option,
+    Ordered,
+    Position,
+    Protocol,
+    Scope,
+    Seq,
+    Sort,
+    SpecError,
+    action,
+    action_property,
+    invariant,
+    witness,
+)
 from spec.paxos import Paxos
 
 RULE = "adopt the value of the highest vote"
@@ -89,7 +104,11 @@ class Lamps(Protocol):
     @invariant
     def untaken(self) -> bool:
         """Only one branch has a value."""
-        return all((self.trail[self.trail.last] if self.trail.last > Step(0) else c) != c for c in Cell if self.lit[c])
+        return all(
+            (self.trail[self.trail.last] if self.trail.last > Step(0) else c) != c
+            for c in Cell
+            if self.lit[c]
+        )
 
     @action_property
     def stays_dark(self, after: "Lamps") -> bool:
@@ -163,9 +182,18 @@ def test_holds_with_all_figures():
     result = check(Paxos(Scope(acceptor=2, ballot=2, value=1)), engine="interpreter")
     outcome = explore(Paxos(Scope(acceptor=2, ballot=2, value=1)), _options())
     assert result.verdict == "holds"
-    assert (result.distinct_states, result.generated_states, result.depth) == (outcome.distinct_states, outcome.generated_states, outcome.depth)
+    assert (result.distinct_states, result.generated_states, result.depth) == (
+        outcome.distinct_states,
+        outcome.generated_states,
+        outcome.depth,
+    )
     assert (result.coverage, result.witnesses) == (outcome.coverage, outcome.witnesses)
-    assert (result.trace, result.explanation, result.property, result.collision_chance) == (None, None, "", 0.0)
+    assert (result.trace, result.explanation, result.property, result.collision_chance) == (
+        None,
+        None,
+        "",
+        0.0,
+    )
     assert not result.bounds
 
 
@@ -205,7 +233,11 @@ def test_json_has_the_keys_that_others_read(violated):
     ("name", "conjunct", "values"),
     [
         ("conjunction", "not self.lit[c]", {"c": "c2", "self.lit[c]": "True"}),
-        ("negation", "not (self.lit[c] and self.level[c] is not None)", {"c": "c2", "self.lit[c]": "True", "self.level[c]": "1"}),
+        (
+            "negation",
+            "not (self.lit[c] and self.level[c] is not None)",
+            {"c": "c2", "self.lit[c]": "True", "self.level[c]": "1"},
+        ),
         ("helper", "not self.lit[c]", {"c": "c2", "unknown": "False", "self.lit[c]": "True"}),
         ("choice", "self.level[c] is None", {"c": "c2", "self.level[c]": "1"}),
         (
@@ -213,7 +245,11 @@ def test_json_has_the_keys_that_others_read(violated):
             "(self.trail[self.trail.last] if self.trail.last > Step(0) else c) != c",
             {"c": "c2", "self.trail[self.trail.last]": "no value", "self.trail": "[]"},
         ),
-        ("stays_dark", "after.lit[c] == self.lit[c]", {"c": "c2", "after.lit[c]": "True", "self.lit[c]": "False"}),
+        (
+            "stays_dark",
+            "after.lit[c] == self.lit[c]",
+            {"c": "c2", "after.lit[c]": "True", "self.lit[c]": "False"},
+        ),
     ],
 )
 def test_explanations_name_the_conjunct_and_its_values(name, conjunct, values):
@@ -221,11 +257,18 @@ def test_explanations_name_the_conjunct_and_its_values(name, conjunct, values):
     # The fourth step lights the second lamp at level 1.
     trace = replay_path(protocol, (0, 3))
     before, after = trace.states
-    found = explain(protocol, name, before, after) if name == "stays_dark" else explain(protocol, name, after)
+    found = (
+        explain(protocol, name, before, after)
+        if name == "stays_dark"
+        else explain(protocol, name, after)
+    )
     assert found.conjunct == conjunct
     assert dict(found.values) == values
     line = int(found.conjunct_place.rpartition(":")[2])
-    assert re.sub(r"^not \((.*)\)$", r"\1", conjunct) in Path(__file__).read_text().splitlines()[line - 1]
+    assert (
+        re.sub(r"^not \((.*)\)$", r"\1", conjunct)
+        in Path(__file__).read_text().splitlines()[line - 1]
+    )
 
 
 def test_type_invariant_names_the_variable(monkeypatch):
@@ -270,7 +313,11 @@ def test_an_engine_that_lies_is_found_out(monkeypatch):
         "starts at none of the 1 initial states": Violation("agreement", (4,)),
     }
     for message, violation in lies.items():
-        monkeypatch.setattr(module.interpreter, "explore", lambda protocol, options, v=violation: Outcome(violation=v))
+        monkeypatch.setattr(
+            module.interpreter,
+            "explore",
+            lambda protocol, options, v=violation: Outcome(violation=v),
+        )
         with pytest.raises(IonianError, match=message):
             check_module_export(paxos(), engine="interpreter")
     with pytest.raises(EngineError):
@@ -279,19 +326,26 @@ def test_an_engine_that_lies_is_found_out(monkeypatch):
 
 def test_collision_chance_is_calculated_for_fingerprints(monkeypatch):
     module = sys.modules["model_check.explore.check"]
-    monkeypatch.setattr(module.interpreter, "explore", lambda protocol, options: Outcome(distinct_states=10**6))
+    monkeypatch.setattr(
+        module.interpreter, "explore", lambda protocol, options: Outcome(distinct_states=10**6)
+    )
     result = check(paxos(), engine="interpreter")
     assert result.collision_chance == pytest.approx(10**12 / 2**65)
     assert "probability of a fingerprint collision: 2.7e-08" in text_of(result, stats=True)
     assert "collision" not in text_of(result)
-    assert "probability of a fingerprint collision 0.003" in " ".join(text_of(replace(result, distinct_states=332_700_000)).split())
+    assert "probability of a fingerprint collision 0.003" in " ".join(
+        text_of(replace(result, distinct_states=332_700_000)).split()
+    )
 
 
 @pytest.mark.parametrize(
     ("options", "message"),
     [
         ({"engine": "quantum"}, "engine `quantum` is unknown; there is native, interpreter"),
-        ({"properties": ("safety",)}, "property `safety` is unknown; there is type_invariant, agreement, validity, stability"),
+        (
+            {"properties": ("safety",)},
+            "property `safety` is unknown; there is type_invariant, agreement, validity, stability",
+        ),
         ({"constraints": ("few",)}, "constraint `few` is unknown; there is none"),
         ({"workers": 0}, "must be at least 1"),
         ({"max_depth": -1}, "must be at least 1"),
@@ -307,14 +361,22 @@ def test_the_report_fits_80_columns_without_colour(violated):
     assert "\x1b" not in text
     assert max(map(len, text.splitlines())) <= 80
     assert not any(line.endswith(" ") for line in text.splitlines())
-    for part in ("   9  phase_2a(b=1, v=v2, q={a1, a2})", "max_bal[a3]: None -> 0", "At most one value is chosen", "false: v == w", "VIOLATED"):
+    for part in (
+        "   9  phase_2a(b=1, v=v2, q={a1, a2})",
+        "max_bal[a3]: None -> 0",
+        "At most one value is chosen",
+        "false: v == w",
+        "VIOLATED",
+    ):
         assert part in text
     assert "\nphase_2b      1,602    1,025         340\n" in text
 
 
 def test_a_step_is_shown_with_what_it_changed_of_the_state_before(violated):
     """Not of the first one: an acceptor that has promised ballot 0 promises ballot 1."""
-    assert re.search(r"\n +\d+  phase_1b\(a=(a\d), .*\n +max_bal\[\1\]: 0 -> 1\n", text_of(violated, full=True))
+    assert re.search(
+        r"\n +\d+  phase_1b\(a=(a\d), .*\n +max_bal\[\1\]: 0 -> 1\n", text_of(violated, full=True)
+    )
 
 
 def test_the_report_names_actions_and_witnesses_never_met():
@@ -325,7 +387,9 @@ def test_the_report_names_actions_and_witnesses_never_met():
 
 def test_a_terminal_gets_colour_and_progress(violated):
     out = io.StringIO()
-    print_result(Console(file=out, force_terminal=True, width=80, highlight=False, markup=False), violated)
+    print_result(
+        Console(file=out, force_terminal=True, width=80, highlight=False, markup=False), violated
+    )
     assert "\x1b[" in out.getvalue()
     line = progress_line(Progress(7, 1000, 5000, 2.0, 3_000_000, 40, "phase_1b")).plain
     for part in ("depth 7", "1,000 distinct", "5,000", "500/s", "frontier 40", "3 MB", "phase_1b"):
@@ -334,7 +398,9 @@ def test_a_terminal_gets_colour_and_progress(violated):
 
 def test_assert_holds_passes_or_prints_the_counterexample():
     assert assert_holds(Consensus, Scope(value=2), engine="interpreter").distinct_states == 3
-    with pytest.raises(AssertionError, match=r"violated(.|\n)*chosen: \+ v2(.|\n)*false: v == w") as caught:
+    with pytest.raises(
+        AssertionError, match=r"violated(.|\n)*chosen: \+ v2(.|\n)*false: v == w"
+    ) as caught:
         assert_holds(Consensus(Scope(value=2), without=("choose only once",)), engine="interpreter")
     assert "VIOLATED  agreement after 2 steps" in str(caught.value)
     with pytest.raises(AssertionError, match="inconclusive"):
@@ -350,7 +416,10 @@ def test_a_verdict_names_what_the_scope_made_impossible():
 
 
 def test_assert_holds_wants_witnesses_and_actions():
-    with pytest.raises(AssertionError, match=r"never reached rise, at_the_top\. Raise the scope, or allow it(.|\n)*HOLDS"):
+    with pytest.raises(
+        AssertionError,
+        match=r"never reached rise, at_the_top\. Raise the scope, or allow it(.|\n)*HOLDS",
+    ):
         assert_holds(Rising, Scope(level=1), engine="interpreter")
     with pytest.raises(AssertionError, match="never reached at_the_top"):
         assert_holds(Rising, Scope(level=1), engine="interpreter", unreached=["rise"])
@@ -359,10 +428,18 @@ def test_assert_holds_wants_witnesses_and_actions():
 
 
 def test_simulation_finds_a_violation_and_repeats_it_in_either_engine():
-    first, second = (simulate(paxos(without=(RULE,)), engine=engine, seed=1, walks=300, steps=60) for engine in ("native", "interpreter"))
+    first, second = (
+        simulate(paxos(without=(RULE,)), engine=engine, seed=1, walks=300, steps=60)
+        for engine in ("native", "interpreter")
+    )
     assert first.verdict == "violated"
     assert first.property == "agreement"
-    assert (first.trace, first.walks, first.steps, first.coverage) == (second.trace, second.walks, second.steps, second.coverage)
+    assert (first.trace, first.walks, first.steps, first.coverage) == (
+        second.trace,
+        second.walks,
+        second.steps,
+        second.coverage,
+    )
     other = simulate(paxos(without=(RULE,)), seed=2, walks=300, steps=60)
     assert other.trace != first.trace
 
@@ -392,6 +469,12 @@ def test_results_do_not_depend_on_the_hash_seed():
     outputs = set()
     for seed in ("1", "77"):
         environment = {**os.environ, "PYTHONHASHSEED": seed, "PYTHONPATH": "."}
-        done = subprocess.run([sys.executable, "-c", program], env=environment, capture_output=True, text=True, check=True)
+        done = subprocess.run(
+            [sys.executable, "-c", program],
+            env=environment,
+            capture_output=True,
+            text=True,
+            check=True,
+        )
         outputs.add(done.stdout)
     assert len(outputs) == 1

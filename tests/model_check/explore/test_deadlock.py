@@ -12,7 +12,17 @@ from ionian.report.check import console, print_result
 from model_check.behaviour.verdict import EngineError, confirm
 from model_check.tla import export
 from spec.consensus import Consensus
-from spec.language import IonianError, Ordered, Protocol, Scope, Set, action, may_end, record, require
+from spec.language import (
+    IonianError,
+    Ordered,
+    Protocol,
+    Scope,
+    Set,
+    action,
+    may_end,
+    record,
+    require,
+)
 from spec.paxos import Paxos
 from spec.replicated_log import ReplicatedLog
 from tests.model_check.two_locks import OneWaits, TwoLocks
@@ -104,7 +114,11 @@ class StopsAtOne(Counts):
         return self.now == 1
 
 
-@pytest.mark.parametrize("options", [{"engine": "interpreter"}, {"workers": 2}, {"symmetry": True}], ids=lambda o: next(iter(o)))
+@pytest.mark.parametrize(
+    "options",
+    [{"engine": "interpreter"}, {"workers": 2}, {"symmetry": True}],
+    ids=lambda o: next(iter(o)),
+)
 def test_two_processes_that_wait_for_each_other(options) -> None:
     result = check(TwoLocks(), **options)
     assert (result.verdict, result.property, len(result.trace.steps)) == ("violated", "deadlock", 2)
@@ -120,7 +134,9 @@ def test_two_processes_that_wait_for_each_other(options) -> None:
 @pytest.mark.parametrize("engine", ["interpreter", "native"])
 def test_an_end_that_is_meant_is_no_deadlock(engine) -> None:
     assert check(OneWaits(), engine=engine).verdict == "holds"
-    assert check(TwoLocks(), engine=engine, properties=("type_invariant",)).verdict == "holds", "it was not asked for"
+    assert check(TwoLocks(), engine=engine, properties=("type_invariant",)).verdict == "holds", (
+        "it was not asked for"
+    )
 
 
 @pytest.mark.parametrize("engine", ["interpreter", "native"])
@@ -129,7 +145,10 @@ def test_an_end_of_the_scope_is_counted(engine) -> None:
     result = check(StopsAtOne(), engine=engine)
     assert (result.verdict, result.distinct_states, result.scope_ends) == ("holds", 4, 1)
     stuck = check(Counts(), engine=engine)
-    assert (stuck.property, [str(step) for step, _ in stuck.trace.steps]) == ("deadlock", ["count()", "stop()"])
+    assert (stuck.property, [str(step) for step, _ in stuck.trace.steps]) == (
+        "deadlock",
+        ["count()", "stop()"],
+    )
 
 
 def test_the_report_counts_the_ends_of_the_scope() -> None:

@@ -34,16 +34,22 @@ def test_the_range_has_the_right_number(protocol, options) -> None:
 
 def test_it_may_be_too_early_to_say() -> None:
     assert estimate([2**depth for depth in range(9)]) is None
-    assert estimate([2**depth for depth in range(30)]) is None, "growth that does not fall has no end"
+    assert estimate([2**depth for depth in range(30)]) is None, (
+        "growth that does not fall has no end"
+    )
 
 
 def test_a_limit_of_depth_ends_the_growth() -> None:
-    assert estimate([2**depth for depth in range(12)], max_depth=19) == pytest.approx((2**19, 2**21), rel=0.01)
+    assert estimate([2**depth for depth in range(12)], max_depth=19) == pytest.approx(
+        (2**19, 2**21), rel=0.01
+    )
 
 
 def test_the_progress_line_has_states_time_and_disk() -> None:
     line = progress_line(Progress(12, 10**6, 10**7, 2.0, 0, 1000, "", (10**8, 10**9))).plain
-    assert line.endswith("expecting 100,000,000 to 1,000,000,000 states in all, 3 min to 33 min; --save needs 1.6 GB to 16.0 GB of disk")
+    assert line.endswith(
+        "expecting 100,000,000 to 1,000,000,000 states in all, 3 min to 33 min; --save needs 1.6 GB to 16.0 GB of disk"
+    )
 
 
 @pytest.mark.slow

@@ -33,7 +33,9 @@ def test_needless_steps_go():
     play.commit(A)
     play.elect(B, C, D)
     spec, whole = play.run.protocol, play.run.behaviour(100)
-    short = without_needless_steps(spec, Trace(Origin.of(spec), whole.initial, whole.steps, "leader_completeness"))
+    short = without_needless_steps(
+        spec, Trace(Origin.of(spec), whole.initial, whole.steps, "leader_completeness")
+    )
     assert (len(whole.steps), len(short.steps)) == (17, 14)
     assert first_wrong_step(spec, short) == ""
 
@@ -48,5 +50,7 @@ def test_a_rule_that_is_switched_off_cannot_be_removed(capsys):
 def test_every_rule_is_necessary(rule):
     result = run_experiment(DeployedRaft, BY_RULE[rule]).result
     assert result.verdict == "violated"
-    assert (result.property == "no_stale_read") == bool({"reads", "leases"} & BY_RULE[rule].scope.sizes.keys())
+    assert (result.property == "no_stale_read") == bool(
+        {"reads", "leases"} & BY_RULE[rule].scope.sizes.keys()
+    )
     assert first_wrong_step(DeployedRaft(result.trace.origin.scope), result.trace) != ""

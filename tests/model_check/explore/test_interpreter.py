@@ -77,7 +77,9 @@ class Counters(Protocol):
     @invariant
     def never_both_top(self) -> bool:
         """Not all cells reach the second level."""
-        return any(self.level[c] <= Level(0) for c in Cell) or any(self.level[c] != self.level[d] for c in Cell for d in Cell)
+        return any(self.level[c] <= Level(0) for c in Cell) or any(
+            self.level[c] != self.level[d] for c in Cell for d in Cell
+        )
 
     @action_property
     def never_down(self, after: "Counters") -> bool:
@@ -134,7 +136,9 @@ class Histories(Protocol):
     @invariant
     def short(self) -> bool:
         """At most one entry, or both alike."""
-        return all(self.seen[i] == self.seen[j] for i in self.seen.indices() for j in self.seen.indices())
+        return all(
+            self.seen[i] == self.seen[j] for i in self.seen.indices() for j in self.seen.indices()
+        )
 
 
 def counters(**sizes: int) -> Counters:
@@ -154,9 +158,16 @@ COUNTS = [
 @pytest.mark.parametrize(("protocol", "symmetry", "distinct"), COUNTS, ids=str)
 def test_known_counts(protocol, symmetry, distinct):
     outcome = explore(protocol, Options(symmetry=symmetry))
-    assert (outcome.distinct_states, outcome.violation, outcome.stopped, outcome.exact) == (distinct, None, "", True)
+    assert (outcome.distinct_states, outcome.violation, outcome.stopped, outcome.exact) == (
+        distinct,
+        None,
+        "",
+        True,
+    )
     assert sum(c.enabled for c in outcome.coverage.values()) == outcome.generated_states
-    assert sum(c.new for c in outcome.coverage.values()) == outcome.distinct_states - len(_orbits(protocol, symmetry))
+    assert sum(c.new for c in outcome.coverage.values()) == outcome.distinct_states - len(
+        _orbits(protocol, symmetry)
+    )
     assert all(c.evaluated >= c.enabled >= c.new for c in outcome.coverage.values())
 
 
@@ -194,13 +205,19 @@ def test_permute_reaches_into_maps_sets_records_and_sequences():
     assert turned != state
     assert turned.max_bal[a2] == state.max_bal[a1]
     assert {m.acceptor for m in turned.promises} == {turn[m.acceptor] for m in state.promises}
-    assert permute(permute(turned, turn), turn) == permute(state, {v: v for v in (a1, a2, a3)} | {Value(0): Value(1), Value(1): Value(0)})
+    assert permute(permute(turned, turn), turn) == permute(
+        state, {v: v for v in (a1, a2, a3)} | {Value(0): Value(1), Value(1): Value(0)}
+    )
     sequence = Seq(Slot, 0, (Cell(0), Cell(1)))
-    assert permute(sequence, {Cell(0): Cell(1), Cell(1): Cell(0)}) == Seq(Slot, 0, (Cell(1), Cell(0)))
+    assert permute(sequence, {Cell(0): Cell(1), Cell(1): Cell(0)}) == Seq(
+        Slot, 0, (Cell(1), Cell(0))
+    )
 
 
 def test_symmetry_is_refused_where_quorums_tell_members_apart():
-    uneven = Paxos(Scope(acceptor=3, ballot=1, value=1), quorums={"acceptor": explicit([1], [2, 3])})
+    uneven = Paxos(
+        Scope(acceptor=3, ballot=1, value=1), quorums={"acceptor": explicit([1], [2, 3])}
+    )
     with pytest.raises(IonianError, match="quorum system of `acceptor` tells its members apart"):
         explore(uneven, Options(symmetry=True))
     even = Paxos(Scope(acceptor=3, ballot=1, value=1), quorums={"acceptor": majorities})
@@ -227,7 +244,10 @@ def test_a_step_to_a_known_state_can_violate_an_action_property():
 
 
 def test_only_the_named_properties_are_checked():
-    assert explore(counters(), Options(properties=("never_both_top",))).violation.property == "never_both_top"
+    assert (
+        explore(counters(), Options(properties=("never_both_top",))).violation.property
+        == "never_both_top"
+    )
     assert explore(counters(), Options(properties=(TYPE_INVARIANT,))).violation is None
 
 
@@ -265,10 +285,17 @@ def test_depth_limit_and_constraint_count_but_do_not_expand():
                 reached.add(after)
                 waiting.append(after)
     bounded = explore(protocol, Options(properties=(), constraints=("low",)))
-    assert bounded.distinct_states == len(reached) < explore(protocol, Options(properties=())).distinct_states
+    assert (
+        bounded.distinct_states
+        == len(reached)
+        < explore(protocol, Options(properties=())).distinct_states
+    )
     # States beyond the constraint are counted and checked, only not expanded.
     assert any(not protocol.holds(low, state) for state in reached)
-    assert explore(protocol, Options(properties=("never_both_top",), constraints=("low",))).violation is not None
+    assert (
+        explore(protocol, Options(properties=("never_both_top",), constraints=("low",))).violation
+        is not None
+    )
 
 
 def test_start_states_replace_the_initial_ones():
@@ -279,7 +306,9 @@ def test_start_states_replace_the_initial_ones():
     assert replay_path(protocol, (0, 0, 2)).steps[-1][0].action == "reset"
 
 
-@pytest.mark.parametrize(("end", "stopped"), [(KeyboardInterrupt, "interrupted"), (MemoryError, "out of memory")])
+@pytest.mark.parametrize(
+    ("end", "stopped"), [(KeyboardInterrupt, "interrupted"), (MemoryError, "out of memory")]
+)
 def test_an_early_end_is_told_with_the_figures_so_far(end, stopped):
     calls = []
 
@@ -300,7 +329,10 @@ def test_undefined_expressions_name_step_place_and_state():
     assert "step compare(c=c1, x=0) is undefined" in text
     assert "require(self.top[c] < x)" in text
     assert text.startswith("tests/model_check/explore/test_interpreter.py:")
-    assert "a value in it is None; first check that it `is not None`\nin a state with\n  top = {c1: None}" in text
+    assert (
+        "a value in it is None; first check that it `is not None`\nin a state with\n  top = {c1: None}"
+        in text
+    )
 
 
 def test_in_scope_wants_the_right_class_within_the_scope():
@@ -319,5 +351,7 @@ def test_in_scope_wants_the_right_class_within_the_scope():
     assert not in_scope(SetType(ballot), Set({Ballot(0), Ballot(2)}), sizes)
     assert in_scope(SeqType(slot, ballot), Seq(Slot, 0, (Ballot(1),)), sizes)
     assert not in_scope(SeqType(slot, ballot), Seq(Slot, 0, (Ballot(1), Ballot(1))), sizes)
-    assert in_scope(MapType((acceptor,), ballot), Map({Acceptor(0): Ballot(0), Acceptor(1): Ballot(1)}), sizes)
+    assert in_scope(
+        MapType((acceptor,), ballot), Map({Acceptor(0): Ballot(0), Acceptor(1): Ballot(1)}), sizes
+    )
     assert not in_scope(MapType((acceptor,), ballot), Map({Acceptor(0): Ballot(0)}), sizes)

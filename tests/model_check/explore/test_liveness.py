@@ -27,7 +27,19 @@ from model_check.explore.liveness.search import Search
 from model_check.explore.native.state_graph import GraphExplorer
 from model_check.tla import export
 from spec.elections import Elections
-from spec.language import IonianError, Ordered, Protocol, Scope, SpecError, action, eventually, eventually_always, infinitely_often, leads_to, require
+from spec.language import (
+    IonianError,
+    Ordered,
+    Protocol,
+    Scope,
+    SpecError,
+    action,
+    eventually,
+    eventually_always,
+    infinitely_often,
+    leads_to,
+    require,
+)
 from spec.proposers import Proposers
 from tests.model_check.readers_writers import ReadersWriters
 from tests.model_check.semaphore import Strong, Weak
@@ -42,11 +54,26 @@ CONDITIONS = 3
 def random_graph(chance: random.Random) -> tuple[Graph, SimpleNamespace]:
     """A graph of a few states, and which of its fairness conditions are strong."""
     size = chance.randint(1, 5)
-    edges = sorted({(chance.randrange(size), chance.randrange(size), chance.randrange(-1, CONDITIONS)) for _ in range(chance.randint(0, 9))})
+    edges = sorted(
+        {
+            (chance.randrange(size), chance.randrange(size), chance.randrange(-1, CONDITIONS))
+            for _ in range(chance.randint(0, 9))
+        }
+    )
     moving = np.array([e for e in edges if e[0] != e[1]], np.int64).reshape(-1, 3)
-    limits = np.array([(chance.randrange(size), chance.randrange(CONDITIONS)) for _ in range(chance.choice([0, 0, 1]))], np.int64).reshape(-1, 2)
+    limits = np.array(
+        [
+            (chance.randrange(size), chance.randrange(CONDITIONS))
+            for _ in range(chance.choice([0, 0, 1]))
+        ],
+        np.int64,
+    ).reshape(-1, 2)
     truth = np.array([chance.randrange(4) for _ in range(size)], np.int64)
-    fairness = SimpleNamespace(ignored=frozenset(), names=["a", "b", "c"], strong=[chance.random() < 0.5 for _ in range(CONDITIONS)])
+    fairness = SimpleNamespace(
+        ignored=frozenset(),
+        names=["a", "b", "c"],
+        strong=[chance.random() < 0.5 for _ in range(CONDITIONS)],
+    )
     # A step may meet several conditions, and several kinds of steps may meet one.
     fairness.conditions = [
         frozenset({label, chance.randrange(CONDITIONS)}) for label in range(CONDITIONS)
@@ -60,10 +87,14 @@ def fair(graph: Graph, fairness: SimpleNamespace, loop: set[int], labels: set[in
         fairness.strong,
         {c for label in labels - {-1} for c in fairness.conditions[label]},
     )
-    possible = {(int(s), int(c)) for s, c in zip(graph.sources, graph.labels, strict=True) if c >= 0} | {(int(s), int(c)) for s, c in graph.limits}
+    possible = {
+        (int(s), int(c)) for s, c in zip(graph.sources, graph.labels, strict=True) if c >= 0
+    } | {(int(s), int(c)) for s, c in graph.limits}
     possible = {(s, c) for s, label in possible for c in fairness.conditions[label]}
     here = [[(s, c) in possible for s in loop] for c in range(CONDITIONS)]
-    return all(c in taken or not (any(here[c]) if strong[c] else all(here[c])) for c in range(CONDITIONS))
+    return all(
+        c in taken or not (any(here[c]) if strong[c] else all(here[c])) for c in range(CONDITIONS)
+    )
 
 
 def members(mask: npt.NDArray[np.bool_]) -> set[int]:
@@ -74,7 +105,14 @@ def members(mask: npt.NDArray[np.bool_]) -> set[int]:
 def reached(graph: Graph, seeds: set[int], allowed: set[int]) -> set[int]:
     """The states that can be reached within the allowed ones."""
     found = seeds & allowed
-    while more := {int(t) for s, t in zip(graph.sources, graph.targets, strict=True) if s in found and t in allowed} - found:
+    while (
+        more := {
+            int(t)
+            for s, t in zip(graph.sources, graph.targets, strict=True)
+            if s in found and t in allowed
+        }
+        - found
+    ):
         found |= more
     return found
 
@@ -90,7 +128,9 @@ def violated(
     inside = reached(graph, seeds, region)
     for count in range(1, len(inside) + 1):
         for loop in map(set, itertools.combinations(inside, count)):
-            if any(reached(graph, {s}, loop) != loop for s in loop) or (kind == "eventually_always" and loop <= holds):
+            if any(reached(graph, {s}, loop) != loop for s in loop) or (
+                kind == "eventually_always" and loop <= holds
+            ):
                 continue
             edges = zip(graph.sources, graph.targets, graph.labels, strict=True)
             if fair(
@@ -115,7 +155,9 @@ def is_right(graph: Graph, fairness: SimpleNamespace, lasso: Lasso) -> bool:
 
 
 def test_the_search_finds_what_a_naive_one_finds() -> None:
-    found = {kind: [0, 0] for kind in ("eventually", "leads_to", "infinitely_often", "eventually_always")}
+    found = {
+        kind: [0, 0] for kind in ("eventually", "leads_to", "infinitely_often", "eventually_always")
+    }
     for seed in range(1500):
         graph, fairness = random_graph(random.Random(seed))
         known = reached(graph, {0}, set(range(graph.size)))
@@ -179,14 +221,20 @@ def test_elections_that_collide_for_ever() -> None:
     print_result(console(out), result)
     assert "↻  2  │  ●C   │   n2 stands for election\n" in out.getvalue()
     assert "\n     then steps 2 to 4 repeat for ever\n" in out.getvalue()
-    assert "VIOLATED  an_entry_is_committed: after 1 step, steps 2 to 4 repeat for ever" in out.getvalue()
+    assert (
+        "VIOLATED  an_entry_is_committed: after 1 step, steps 2 to 4 repeat for ever"
+        in out.getvalue()
+    )
 
 
 def test_compiled() -> None:
     """The native engine finds the same lasso."""
     for engine in ("native", "interpreter"):
         assert check(SMALL, engine=engine).verdict == "holds"
-    found = [check(SMALL, engine=engine, unfair=("choose_leader",)).trace for engine in ("native", "interpreter")]
+    found = [
+        check(SMALL, engine=engine, unfair=("choose_leader",)).trace
+        for engine in ("native", "interpreter")
+    ]
     assert found[0] == found[1]
 
 
@@ -196,7 +244,11 @@ def test_a_property_with_a_parameter_holds_for_each_element(engine) -> None:
     result = check(Weak(), engine=engine)
     assert (result.property, result.explanation.conjunct) == ("nobody_starves", "holder == c")
     assert dict(result.explanation.values)["c"] == "c1"
-    assert [step.action for step, _ in result.trace.steps[result.trace.loop :]] == ["ask", "enter", "leave"]
+    assert [step.action for step, _ in result.trace.steps[result.trace.loop :]] == [
+        "ask",
+        "enter",
+        "leave",
+    ]
 
 
 def test_a_port_gets_its_published_count() -> None:
@@ -254,7 +306,10 @@ def test_a_run_that_only_the_scope_ends_is_no_counterexample() -> None:
     assert f"INCONCLUSIVE {result.unjudged.violates} fails in the run above" in text
     stops = check(Clock(), engine="interpreter", properties=("it_gets_late",), unfair=("tick",))
     assert (stops.property, stops.trace.loop, len(stops.trace.steps)) == ("it_gets_late", 0, 0)
-    assert instances(Clock(), *Clock.ir.of_kind("eventually"))[0].wrong_for_ever(stops.trace) == stops.trace.initial
+    assert (
+        instances(Clock(), *Clock.ir.of_kind("eventually"))[0].wrong_for_ever(stops.trace)
+        == stops.trace.initial
+    )
 
 
 class Alarm(Clock):
@@ -274,23 +329,36 @@ class Alarm(Clock):
 def test_a_premise_that_is_never_true_is_named_in_the_verdict() -> None:
     with pytest.raises(AssertionError) as raised:
         assert_holds(Alarm, properties=("it_rings",))
-    assert "but first condition never true: it_rings (raise --hours)" in " ".join(str(raised.value).split())
+    assert "but first condition never true: it_rings (raise --hours)" in " ".join(
+        str(raised.value).split()
+    )
     assert_holds(Alarm, properties=("it_rings",), unreached=["it_rings"])
     assert check(Alarm()).endless_ends == 1
 
 
 @pytest.mark.parametrize("engine", ["interpreter", "native"])
 def test_the_time_limit_also_ends_liveness(engine, monkeypatch) -> None:
-    monkeypatch.setattr("model_check.explore.liveness.check.time", SimpleNamespace(perf_counter=itertools.count(step=6000).__next__))
+    monkeypatch.setattr(
+        "model_check.explore.liveness.check.time",
+        SimpleNamespace(perf_counter=itertools.count(step=6000).__next__),
+    )
     result = check(Clock(), engine=engine, max_time=5000)
-    assert (result.stopped, result.distinct_states, result.temporal) == ("time limit of 5000 s", 3, ())
+    assert (result.stopped, result.distinct_states, result.temporal) == (
+        "time limit of 5000 s",
+        3,
+        (),
+    )
 
 
 def test_safety_is_checked_to_the_end_if_the_graph_is_too_large(monkeypatch) -> None:
     states = check(SMALL).distinct_states
     monkeypatch.setattr(GraphExplorer, "reserve", lambda self: len(self.edges) << 60)
     result = check(SMALL)
-    assert (result.stopped[:12], result.distinct_states, result.temporal) == ("memory limit", states, ())
+    assert (result.stopped[:12], result.distinct_states, result.temporal) == (
+        "memory limit",
+        states,
+        (),
+    )
 
 
 def test_a_saved_search_finds_the_same_lasso(tmp_path) -> None:
@@ -308,7 +376,9 @@ def test_reductions_do_not_go_with_it() -> None:
     assert "a_value_is_chosen" in twice.properties
     assert "liveness takes a second search" in twice.warnings[0]
     for options in ({"symmetry": True}, {"max_depth": 3}):
-        with pytest.raises(IonianError, match="`a_value_is_chosen` is about endless behaviours, and --"):
+        with pytest.raises(
+            IonianError, match="`a_value_is_chosen` is about endless behaviours, and --"
+        ):
             check(SMALL, engine="interpreter", properties=("a_value_is_chosen",), **options)
 
 

@@ -24,7 +24,13 @@ def optimized(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def in_new_process(program: str) -> Any:
     """What a program prints as JSON; it has the greatest memory of its process so far as `most()`."""
-    done = subprocess.run([sys.executable, "-c", f"import json\n{MOST}\n{program}"], cwd=Path(__file__).parents[3], capture_output=True, text=True, check=True)
+    done = subprocess.run(
+        [sys.executable, "-c", f"import json\n{MOST}\n{program}"],
+        cwd=Path(__file__).parents[3],
+        capture_output=True,
+        text=True,
+        check=True,
+    )
     return json.loads(done.stdout)
 
 
@@ -39,7 +45,10 @@ print(json.dumps({{"most": most(), "memory": found.memory, "stopped": found.stop
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("engine", "workers", "limit"), [("interpreter", 1, 50 * MB), ("native", 1, 210 * MB), ("native", 2, 210 * MB)])
+@pytest.mark.parametrize(
+    ("engine", "workers", "limit"),
+    [("interpreter", 1, 50 * MB), ("native", 1, 210 * MB), ("native", 2, 210 * MB)],
+)
 def test_a_search_ends_below_its_limit(engine: str, workers: int, limit: int) -> None:
     found = in_new_process(SEARCH.format(engine=engine, workers=workers, limit=limit))
     assert found["stopped"] == f"memory limit of {limit // MB} MB"
@@ -75,7 +84,9 @@ print(json.dumps([held, after]))
     assert after - before < 0.4 * table
 
 
-def test_without_a_limit_it_is_four_fifths_of_what_there_is(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_without_a_limit_it_is_four_fifths_of_what_there_is(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(memory, "_container_limits", lambda: iter([2_000 * MB]))
     assert memory.limit_of(None) == 1_600 * MB
     assert memory.limit_of(5 * MB) == 5 * MB
@@ -86,12 +97,18 @@ def test_without_a_limit_it_is_four_fifths_of_what_there_is(monkeypatch: pytest.
     [
         ("0::/\n", {"memory.max": "2000000000\n"}, [2_000 * MB]),
         ("0::/\n", {"memory.max": "max\n"}, []),
-        ("0::/batch/job\n", {"batch/job/memory.max": "max", "batch/memory.max": "700", "memory.max": "900"}, [700, 900]),
+        (
+            "0::/batch/job\n",
+            {"batch/job/memory.max": "max", "batch/memory.max": "700", "memory.max": "900"},
+            [700, 900],
+        ),
         ("5:cpu:/a\n4:memory:/docker/4f\n0::/\n", {"memory/memory.limit_in_bytes": "800"}, [800]),
     ],
     ids=["container", "no limit", "batch system", "version 1, path of the host"],
 )
-def test_the_limit_of_a_container_counts(group: str, files: dict[str, str], limits: list[int], tmp_path: Path) -> None:
+def test_the_limit_of_a_container_counts(
+    group: str, files: dict[str, str], limits: list[int], tmp_path: Path
+) -> None:
     (tmp_path / "cgroup").write_text(group)
     for name, text in files.items():
         (tmp_path / "fs" / name).parent.mkdir(parents=True, exist_ok=True)

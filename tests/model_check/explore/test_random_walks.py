@@ -14,7 +14,16 @@ from spec.language import Scope
 from spec.voting import Voting
 
 # The first numbers of the authors' own implementation for this seed.
-PUBLISHED = (1234567, [6457827717110365317, 3203168211198807973, 9817491932198370423, 4593380528125082431, 16408922859458223821])
+PUBLISHED = (
+    1234567,
+    [
+        6457827717110365317,
+        3203168211198807973,
+        9817491932198370423,
+        4593380528125082431,
+        16408922859458223821,
+    ],
+)
 
 
 def test_the_generator_is_splitmix64():

@@ -34,8 +34,13 @@ RAFT = (Raft(Scope(node=2, term=1, index=1, value=1)), ReplicatedLog)
         pytest.param(*RAFT, True, id="raft up to symmetry", marks=pytest.mark.long),
     ],
 )
-def test_both_engines_find_that_the_mapping_holds(protocol: Protocol, abstract: type[Protocol], symmetry: bool) -> None:
-    found = [refine(protocol, abstract, engine=engine, symmetry=symmetry) for engine in ("native", "interpreter")]
+def test_both_engines_find_that_the_mapping_holds(
+    protocol: Protocol, abstract: type[Protocol], symmetry: bool
+) -> None:
+    found = [
+        refine(protocol, abstract, engine=engine, symmetry=symmetry)
+        for engine in ("native", "interpreter")
+    ]
     assert [r.verdict for r in found] == ["holds", "holds"]
     assert found[0].transitions == found[1].transitions > found[0].distinct_states
     assert found[0].distinct_states == found[1].distinct_states
@@ -47,7 +52,10 @@ def test_paxos_refines_voting_on_all_23466_transitions() -> None:
 
 
 def test_a_broken_promise_is_no_step_of_voting() -> None:
-    found = [refine(Paxos(PAXOS, without=("keep the promise",)), Voting, engine=engine) for engine in ("native", "interpreter")]
+    found = [
+        refine(Paxos(PAXOS, without=("keep the promise",)), Voting, engine=engine)
+        for engine in ("native", "interpreter")
+    ]
     for result in found:
         assert result.verdict == "violated"
         assert result.trace is not None
@@ -77,7 +85,9 @@ def test_wrong_options_are_one_message(options: dict[str, Any], message: str) ->
         refine(Paxos(PAXOS), Voting, **{"engine": "interpreter", **options})
 
 
-def test_a_refused_step_is_written_and_replayed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_refused_step_is_written_and_replayed(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     """Replaying shows it again; cut off before the refused step, the trace is an allowed behaviour."""
     file = tmp_path / "refused.itf.json"
     broken = ["--without", "keep the promise", "--ballots", "2", "--engine", "interpreter"]

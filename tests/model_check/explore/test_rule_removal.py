@@ -11,7 +11,13 @@ import pytest
 
 from ionian.cli.main import run
 from model_check.explore.check import check
-from model_check.explore.rule_removal import EXPERIMENTS, Experiment, RemovalResult, experiments_for, run_experiment
+from model_check.explore.rule_removal import (
+    EXPERIMENTS,
+    Experiment,
+    RemovalResult,
+    experiments_for,
+    run_experiment,
+)
 from spec.consensus import Consensus
 from spec.deployed_raft import DeployedRaft
 from spec.etcd_raft.protocol import EtcdRaft
@@ -49,24 +55,41 @@ def test_raft_every_removal_is_caught_and_figure_8_is_one_of_them() -> None:
 def test_etcd_raft_removals_that_show_in_an_election_are_caught() -> None:
     experiments = experiments_for(EtcdRaft)
     assert {e.rule: found_for(EtcdRaft, e) for e in experiments} == ETCD_RAFT
-    result = check(EtcdRaft(experiments[0].scope), symmetry=True, constraints=experiments[0].constraints)
+    result = check(
+        EtcdRaft(experiments[0].scope), symmetry=True, constraints=experiments[0].constraints
+    )
     assert (result.verdict, result.distinct_states, result.depth) == ("holds", 12_972, 28)
 
 
 @pytest.mark.long
 def test_with_all_rules_nothing_is_violated_where_figure_8_was_found() -> None:
     figure_8 = next(e for e in experiments_for(Raft) if e.scope.sizes["term"] == 4)
-    result = check(Raft(figure_8.scope), symmetry=True, workers=2, constraints=figure_8.constraints, max_depth=26)
+    result = check(
+        Raft(figure_8.scope),
+        symmetry=True,
+        workers=2,
+        constraints=figure_8.constraints,
+        max_depth=26,
+    )
     assert result.verdict == "holds"
 
 
-def test_the_command_writes_json_and_knows_its_rules(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_command_writes_json_and_knows_its_rules(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     file = tmp_path / "rules.json"
     assert run(["break", "consensus", "--json", str(file)]) == 0
     (row,) = json.loads(file.read_text())["rules"]
-    assert (row["rule"], row["verdict"], row["property"], row["length"]) == ("choose only once", "violated", "agreement", 2)
+    assert (row["rule"], row["verdict"], row["property"], row["length"]) == (
+        "choose only once",
+        "violated",
+        "agreement",
+        2,
+    )
     out = capsys.readouterr().out
-    assert out.startswith("choose only once: breaks agreement in 2 steps\n  ionian break consensus --rule choose-only-once\n")
+    assert out.startswith(
+        "choose only once: breaks agreement in 2 steps\n  ionian break consensus --rule choose-only-once\n"
+    )
     assert run(shlex.split(out.splitlines()[1])[1:]) == 0
     assert "VIOLATED  agreement after 2 steps" in capsys.readouterr().out
     assert run(["break", "consensus", "--rule", "no such rule"]) == 2
@@ -77,12 +100,23 @@ def test_the_command_writes_json_and_knows_its_rules(tmp_path: Path, capsys: pyt
     ("done", "says", "not_tried"),
     [
         pytest.param([], None, 4, id="compiling the first"),
-        pytest.param(["violated"], "1 of 4 rules shown to be necessary", 3, id="compiling the second"),
-        pytest.param(["violated", "inconclusive"], "1 of 4 rules shown to be necessary", 2, id="exploring the second"),
+        pytest.param(
+            ["violated"], "1 of 4 rules shown to be necessary", 3, id="compiling the second"
+        ),
+        pytest.param(
+            ["violated", "inconclusive"],
+            "1 of 4 rules shown to be necessary",
+            2,
+            id="exploring the second",
+        ),
     ],
 )
 def test_ctrl_c_ends_all_searches_with_what_they_found(
-    done: list[str], says: str | None, not_tried: int, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    done: list[str],
+    says: str | None,
+    not_tried: int,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
 ) -> None:
     caught = run_experiment(Consensus, experiments_for(Consensus)[0])
     stopped = replace(caught, result=replace(caught.result, stopped="interrupted", trace=None))
@@ -109,7 +143,9 @@ def test_a_protocol_without_rules_is_refused(capsys: pytest.CaptureFixture[str])
     assert "has no named rules" in capsys.readouterr().err
 
 
-def test_a_small_spec_needs_no_compiler_and_no_docstrings(load_spec, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_small_spec_needs_no_compiler_and_no_docstrings(
+    load_spec, capsys: pytest.CaptureFixture[str]
+) -> None:
     """The shown command repeats the engine; a property without a docstring is not listed with an empty meaning."""
     text = '''
 from spec.language import Protocol, Scope, Set, Sort, action, invariant, require

@@ -67,7 +67,9 @@ def test_all_actions_and_witnesses_of_any_raft_are_reached():
     assert set(found.taken) == {action.name for action in AnyRaft.ir.actions}
     assert found.audited_states > 1
     assert "an_entry_is_committed" in simulate(protocol, walks=200, uniform=True).never_reached
-    assert figures(simulate(protocol, walks=3)) == figures(simulate(protocol, walks=3, engine="interpreter"))
+    assert figures(simulate(protocol, walks=3)) == figures(
+        simulate(protocol, walks=3, engine="interpreter")
+    )
 
 
 def test_a_deep_state_of_any_spec_is_reached_or_named(load_spec, capsys, tmp_path):
@@ -85,7 +87,9 @@ def test_a_deep_state_of_any_spec_is_reached_or_named(load_spec, capsys, tmp_pat
 @pytest.mark.parametrize("without", [(), ("keep the promise",)])
 def test_both_engines_take_the_same_walks(without):
     protocol = Paxos(PAXOS, without=without)
-    native, cpython = (simulate(protocol, engine=name, seed=-3, walks=40) for name in ("native", "interpreter"))
+    native, cpython = (
+        simulate(protocol, engine=name, seed=-3, walks=40) for name in ("native", "interpreter")
+    )
     assert figures(native) == figures(cpython)
 
 

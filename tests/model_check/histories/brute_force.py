@@ -12,7 +12,10 @@ from model_check.histories.models import REFUSED
 
 def is_linearizable(operations: Sequence[Operation], model: Model) -> bool:
     keys = {o.key for o in operations}
-    return all(any(_explains(order, model) for order in _orders([o for o in operations if o.key == key])) for key in keys)
+    return all(
+        any(_explains(order, model) for order in _orders([o for o in operations if o.key == key]))
+        for key in keys
+    )
 
 
 def _orders(operations: Sequence[Operation]) -> Iterator[tuple[Operation, ...]]:
@@ -22,7 +25,9 @@ def _orders(operations: Sequence[Operation]) -> Iterator[tuple[Operation, ...]]:
     for count in range(len(unknown) + 1):
         for chosen in itertools.combinations(unknown, count):
             for order in itertools.permutations([*finished, *chosen]):
-                if not any(_precedes(later, earlier) for earlier, later in itertools.combinations(order, 2)):
+                if not any(
+                    _precedes(later, earlier) for earlier, later in itertools.combinations(order, 2)
+                ):
                     yield order
 
 
@@ -45,5 +50,10 @@ def until(operations: Sequence[Operation], last: Operation, *, included: bool) -
     assert last.returned is not None
     seen = [o for o in operations if o.key == last.key and o.invoked <= last.returned]
     ends = {id(o): o.returned for o in seen if o.outcome == "ok" and o.returned is not None}
-    open_ones = {i for i, end in ends.items() if end > last.returned or (i == id(last) and not included)}
-    return [replace(o, outcome="unknown", returned=None, result=None) if id(o) in open_ones else o for o in seen]
+    open_ones = {
+        i for i, end in ends.items() if end > last.returned or (i == id(last) and not included)
+    }
+    return [
+        replace(o, outcome="unknown", returned=None, result=None) if id(o) in open_ones else o
+        for o in seen
+    ]

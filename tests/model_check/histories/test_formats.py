@@ -33,7 +33,16 @@ KV = r"""{:process 0, :type :invoke, :f :put, :key "a", :value "x \"y\""}
 {:process 1, :type :ok, :f :get, :key "a", :value ""}
 {:process 1, :type :invoke, :f :append, :key "b", :value "z"}
 """
-OPERATION = {"client": 1, "operation": "put", "key": "a", "arguments": ["x"], "invoked": 1, "returned": 2.5, "result": None, "outcome": "ok"}
+OPERATION = {
+    "client": 1,
+    "operation": "put",
+    "key": "a",
+    "arguments": ["x"],
+    "invoked": 1,
+    "returned": 2.5,
+    "result": None,
+    "outcome": "ok",
+}
 IONIAN = "\n".join(
     json.dumps(OPERATION | change)
     for change in (
@@ -61,17 +70,30 @@ def test_the_log_of_jepsen(tmp_path: Path) -> None:
         "cas(3, 5) -> true",
         "write(-1) -> unknown",
     ]
-    assert [(o.client, o.line, o.returned_line) for o in found][:3] == [("0", 1, 4), ("1", 2, 5), ("2", 6, 7)]
+    assert [(o.client, o.line, o.returned_line) for o in found][:3] == [
+        ("0", 1, 4),
+        ("1", 2, 5),
+        ("2", 6, 7),
+    ]
 
 
 def test_key_value_histories(tmp_path: Path) -> None:
     found = read(tmp_path / "h", KV, "kv", "kv")
-    assert [(o.key, str(o)) for o in found] == [("a", 'put("x \\"y\\"")'), ("a", 'get() -> ""'), ("b", 'append("z") -> unknown')]
+    assert [(o.key, str(o)) for o in found] == [
+        ("a", 'put("x \\"y\\"")'),
+        ("a", 'get() -> ""'),
+        ("b", 'append("z") -> unknown'),
+    ]
 
 
 def test_histories_of_ionian(tmp_path: Path) -> None:
     found = read(tmp_path / "h", IONIAN, "ionian", "kv")
-    assert [(o.outcome, o.invoked, o.returned) for o in found] == [("ok", 1, 2.5), ("ok", 1, 2.5), ("unknown", 1, None), ("fail", 1, None)]
+    assert [(o.outcome, o.invoked, o.returned) for o in found] == [
+        ("ok", 1, 2.5),
+        ("ok", 1, 2.5),
+        ("unknown", 1, None),
+        ("fail", 1, None),
+    ]
     assert found[1].result == "x"
 
 
@@ -87,20 +109,45 @@ KV_LINE = '{{:process 0, :type :{}, :f :{}, :key "a", :value {}}}\n'.format
         ("jepsen", JEPSEN_LINE(":invoke", ":read", "nil")[:-8], 1, "not an event"),
         ("jepsen", JEPSEN_LINE(":ok", ":read", "1"), 1, "never invoked"),
         ("jepsen", JEPSEN_LINE(":invoke", ":read", "nil") * 2, 2, "of line 1 is still pending"),
-        ("jepsen", JEPSEN_LINE(":invoke", ":read", "nil") + JEPSEN_LINE(":ok", ":write", "1"), 2, "completes write, but it invoked read in line 1"),
-        ("jepsen", JEPSEN_LINE(":invoke", ":write", "1") + JEPSEN_LINE(":ok", ":write", "2"), 2, "a value other than that of its invocation in line 1"),
-        ("jepsen", JEPSEN_LINE(":invoke", ":read", "nil") + JEPSEN_LINE(":maybe", ":read", "2"), 2, ":maybe"),
+        (
+            "jepsen",
+            JEPSEN_LINE(":invoke", ":read", "nil") + JEPSEN_LINE(":ok", ":write", "1"),
+            2,
+            "completes write, but it invoked read in line 1",
+        ),
+        (
+            "jepsen",
+            JEPSEN_LINE(":invoke", ":write", "1") + JEPSEN_LINE(":ok", ":write", "2"),
+            2,
+            "a value other than that of its invocation in line 1",
+        ),
+        (
+            "jepsen",
+            JEPSEN_LINE(":invoke", ":read", "nil") + JEPSEN_LINE(":maybe", ":read", "2"),
+            2,
+            ":maybe",
+        ),
         ("jepsen", JEPSEN_LINE(":invoke", ":write", "9" * 5000), 1, "a value must be"),
         ("jepsen", JEPSEN_LINE(":invoke", ":cas", "[1"), 1, "in the middle of a value"),
         ("jepsen", JEPSEN_LINE(":invoke", ":cas", "[1 2 3]"), 1, "takes 2 arguments; got 3"),
         ("jepsen", JEPSEN_LINE(":invoke", ":cas", "[[1] 2]"), 1, "a value must be"),
         ("jepsen", JEPSEN_LINE(":invoke", ":cas", "[" * 100_000), 1, "deep"),
-        ("jepsen", JEPSEN_LINE(":invoke", ":append", "1"), 1, 'unknown operation "append"; the register model has read, write, cas'),
+        (
+            "jepsen",
+            JEPSEN_LINE(":invoke", ":append", "1"),
+            1,
+            'unknown operation "append"; the register model has read, write, cas',
+        ),
         ("jepsen", b'0 :invoke :write "\xff"\n', 1, "UTF-8"),
         ("jepsen", b"x" * (LONGEST_LINE + 1), 1, "longer than"),
         ("kv", KV_LINE("invoke", "get", "nil")[:-3], 1, "cannot be read"),
         ("kv", KV_LINE("invoke", "put", "3"), 1, "the kv model cannot hold"),
-        ("kv", KV_LINE("invoke", "read", "nil"), 1, 'unknown operation "read"; the kv model has get, put, append'),
+        (
+            "kv",
+            KV_LINE("invoke", "read", "nil"),
+            1,
+            'unknown operation "read"; the kv model has get, put, append',
+        ),
         ("kv", "{:process 0}", 1, "not an event"),
         ("kv", '{:process "0", :type :invoke, :f :get, :key "a", :value nil}', 1, ":process"),
         ("kv", "{:process 0, :type :invoke, :f :get, :key [1], :value nil}", 1, ":key"),
@@ -134,7 +181,9 @@ KV_LINE = '{{:process 0, :type :{}, :f :{}, :key "a", :value {}}}\n'.format
         ),
     ],
 )
-def test_what_cannot_be_read_is_refused_with_its_place(tmp_path: Path, format_name: str, text: str | bytes, line: int, part: str) -> None:
+def test_what_cannot_be_read_is_refused_with_its_place(
+    tmp_path: Path, format_name: str, text: str | bytes, line: int, part: str
+) -> None:
     path = tmp_path / "history"
     with pytest.raises(InputError) as caught:
         read(path, text, format_name, SAMPLES[format_name][0])
@@ -148,7 +197,10 @@ def test_a_finished_cas_says_whether_it_swapped(tmp_path: Path) -> None:
     swap = OPERATION | {"operation": "cas", "arguments": [1, 2]}
     with pytest.raises(InputError, match="true or false"):
         read(tmp_path / "h", json.dumps(swap), "ionian", "register")
-    assert read(tmp_path / "h", json.dumps(swap | {"result": False}), "ionian", "register")[0].result is False
+    assert (
+        read(tmp_path / "h", json.dumps(swap | {"result": False}), "ionian", "register")[0].result
+        is False
+    )
 
 
 def test_too_many_operations(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -172,9 +224,12 @@ def _edits(text: str) -> st.SearchStrategy[bytes]:
         st.text(max_size=200).map(str.encode),
         at.map(lambda end: data[:end]),
         st.tuples(at, at, st.binary(max_size=8)).map(lambda e: data[: e[0]] + e[2] + data[e[1] :]),
-        st.tuples(at, st.sampled_from(['"', "{", "]", ":", "nil", "-", "1e999", "\\", "null", "true", "9" * 30])).map(
-            lambda e: data[: e[0]] + e[1].encode() + data[e[0] :]
-        ),
+        st.tuples(
+            at,
+            st.sampled_from(
+                ['"', "{", "]", ":", "nil", "-", "1e999", "\\", "null", "true", "9" * 30]
+            ),
+        ).map(lambda e: data[: e[0]] + e[1].encode() + data[e[0] :]),
     )
 
 
@@ -201,12 +256,22 @@ def test_edn_is_read_or_refused(text: str) -> None:
 
 
 def test_edn() -> None:
-    assert parse(r'{:a [1 -2 nil], :b "x\n\u0041", :c :d-e, :f true}') == {"a": [1, -2, None], "b": "x\nA", "c": "d-e", "f": True}
+    assert parse(r'{:a [1 -2 nil], :b "x\n\u0041", :c :d-e, :f true}') == {
+        "a": [1, -2, None],
+        "b": "x\nA",
+        "c": "d-e",
+        "f": True,
+    }
 
 
 def test_times_may_be_texts(tmp_path: Path) -> None:
     """As logs have them: with a zone, or in UTC."""
     line = '{{"client": 1, "operation": "write", "arguments": [1], "invoked": "{}", "returned": "{}", "outcome": "ok"}}\n'
-    (operation,) = read(tmp_path / "history", line.format("2026-12-01T10:30:00.125+01:00", "2026-12-01T09:30:00.250"), "ionian", "register")
+    (operation,) = read(
+        tmp_path / "history",
+        line.format("2026-12-01T10:30:00.125+01:00", "2026-12-01T09:30:00.250"),
+        "ionian",
+        "register",
+    )
     assert operation.returned is not None
     assert operation.returned - operation.invoked == pytest.approx(0.125)

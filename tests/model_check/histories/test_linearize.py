@@ -12,8 +12,18 @@ from ionian.cli.main import run
 from model_check.histories.search import Search
 
 
-def line(client: int, operation: str, arguments: list[object], invoked: int, result: object = None) -> str:
-    fields = {"client": client, "operation": operation, "arguments": arguments, "invoked": invoked, "returned": invoked + 1, "result": result, "outcome": "ok"}
+def line(
+    client: int, operation: str, arguments: list[object], invoked: int, result: object = None
+) -> str:
+    fields = {
+        "client": client,
+        "operation": operation,
+        "arguments": arguments,
+        "invoked": invoked,
+        "returned": invoked + 1,
+        "result": result,
+        "outcome": "ok",
+    }
     return json.dumps(fields) + "\n"
 
 
@@ -46,8 +56,16 @@ def test_the_verdicts_as_text_and_json(files, tmp_path, capsys) -> None:
     assert "read() -> 1 (client 2, line 3) does not fit: the value was 2.\n" in shown
     assert f"NOT LINEARIZABLE  {files['stale']}: 3 operations" in shown
     first, second = json.loads(out.read_text())
-    assert (first["file"], first["verdict"], first["operations"]) == (files["good"], "linearizable", 3)
-    assert (second["file"], second["verdict"], second["operations"]) == (files["stale"], "not_linearizable", 3)
+    assert (first["file"], first["verdict"], first["operations"]) == (
+        files["good"],
+        "linearizable",
+        3,
+    )
+    assert (second["file"], second["verdict"], second["operations"]) == (
+        files["stale"],
+        "not_linearizable",
+        3,
+    )
     own = {"file", "verdict", "operations", "seconds", "first_values", "caveats"}
     assert set(first) == own | {"version", "format_version"}
     assert isinstance(first["seconds"], float)
@@ -69,10 +87,21 @@ def test_a_file_that_is_no_history_hides_no_other_verdict(broken, files, tmp_pat
     said = {"broken": ":3: the line is not a JSON object", "missing": ": cannot be read"}
     assert error.startswith(f"error: {path}{said[broken]}")
     assert error.count("\n") == 1
-    assert [r["verdict"] for r in json.loads(out.read_text())] == ["not_linearizable", "linearizable"]
+    assert [r["verdict"] for r in json.loads(out.read_text())] == [
+        "not_linearizable",
+        "linearizable",
+    ]
 
 
-@pytest.mark.parametrize("options", [(), ("--model", "stack"), ("--model", "kv", "--format", "csv"), ("--model", "kv", "--format", "kv", "--timeout", "0")])
+@pytest.mark.parametrize(
+    "options",
+    [
+        (),
+        ("--model", "stack"),
+        ("--model", "kv", "--format", "csv"),
+        ("--model", "kv", "--format", "kv", "--timeout", "0"),
+    ],
+)
 def test_wrong_options(files, capsys, options) -> None:
     assert run(["linearize", files["good"], *options]) == 2
     assert capsys.readouterr().err.startswith("error: ")
@@ -90,8 +119,14 @@ def test_an_interrupt_ends_the_rest_as_inconclusive(files, tmp_path, monkeypatch
 
     monkeypatch.setattr(Search, "run", interrupted_at_the_second)
     out = tmp_path / "verdicts.json"
-    assert linearize(files["good"], files["good"], files["stale"], options=("--json", str(out))) == 3
-    assert [r["verdict"] for r in json.loads(out.read_text())] == ["linearizable", "undecided", "undecided"]
+    assert (
+        linearize(files["good"], files["good"], files["stale"], options=("--json", str(out))) == 3
+    )
+    assert [r["verdict"] for r in json.loads(out.read_text())] == [
+        "linearizable",
+        "undecided",
+        "undecided",
+    ]
     assert len(begun) == 2
 
 
@@ -100,7 +135,10 @@ def test_a_good_verdict_says_what_it_covers(tmp_path, capsys) -> None:
     path.write_text(WRITES + line(2, "write", [3], 5).replace('"ok"', '"unknown"'))
     assert linearize(str(path)) == 0
     shown = " ".join(capsys.readouterr().out.split())
-    assert "covered: 3 operations in 0.00 s; 1 had no reply, so both cases were allowed: effect or no effect" in shown
+    assert (
+        "covered: 3 operations in 0.00 s; 1 had no reply, so both cases were allowed: effect or no effect"
+        in shown
+    )
 
 
 def test_a_key_with_data_from_before_the_history(tmp_path, capsys) -> None:
@@ -109,10 +147,14 @@ def test_a_key_with_data_from_before_the_history(tmp_path, capsys) -> None:
     path.write_text("".join(read.replace('"client"', f'"key": "{key}", "client"') for key in "ab"))
     assert linearize(str(path)) == 0
     shown = " ".join(capsys.readouterr().out.split())
-    assert shown.endswith('assumed: key "a" held "old" before the history began (client 1, line 1), and 1 other key had a value, too')
+    assert shown.endswith(
+        'assumed: key "a" held "old" before the history began (client 1, line 1), and 1 other key had a value, too'
+    )
     assert linearize(str(path), options=("--first-values", "empty")) == 1
     shown = " ".join(capsys.readouterr().out.split())
-    assert shown.endswith("next: if the key had a value before the history began, add --first-values unknown")
+    assert shown.endswith(
+        "next: if the key had a value before the history began, add --first-values unknown"
+    )
 
 
 def test_the_formats_of_tests_begin_without_data(tmp_path, capsys) -> None:
@@ -128,19 +170,27 @@ def test_an_unknown_first_value_is_explained(tmp_path, capsys) -> None:
     path.write_text(line(1, "cas", ["a", "b"], 1, False) + line(1, "cas", ["a", "c"], 3, True))
     assert linearize(str(path)) == 1
     shown = " ".join(capsys.readouterr().out.split())
-    assert 'but the value was "(first value)". "(first value)" stands for what the key held before the history began.' in shown
+    assert (
+        'but the value was "(first value)". "(first value)" stands for what the key held before the history began.'
+        in shown
+    )
 
 
 def test_an_operation_with_another_name_is_translated(tmp_path, capsys) -> None:
     path = tmp_path / "lock"
     path.write_text(line(1, "acquire", ["me"], 1, True))
     assert linearize(str(path)) == 2
-    assert 'unknown operation "acquire"; the register model has read, write, cas. Record it as cas(null, owner) (docs/histories.md)' in capsys.readouterr().err
+    assert (
+        'unknown operation "acquire"; the register model has read, write, cas. Record it as cas(null, owner) (docs/histories.md)'
+        in capsys.readouterr().err
+    )
 
 
 def test_what_a_long_report_leaves_out(tmp_path, capsys) -> None:
     """Many states and pending operations: the first are shown, the rest counted; hostile texts are printed as ASCII."""
-    unknown = "".join(line(i, "write", [f"\u001b[31m{i}"], 1).replace('"ok"', '"unknown"') for i in range(20))
+    unknown = "".join(
+        line(i, "write", [f"\u001b[31m{i}"], 1).replace('"ok"', '"unknown"') for i in range(20)
+    )
     tests = "".join(line(50 + i, "cas", [f"\u001b[31m{i}", "x"], 2, False) for i in range(20))
     path = tmp_path / "long"
     path.write_text(unknown + tests + line(99, "read", [], 8, "never"))

@@ -23,11 +23,15 @@ KEY_VALUE = {"linearizable": ("c01-ok", "c10-ok"), "not_linearizable": ("c01-bad
 def judge(path: Path, format_name: str, model: str) -> tuple[str, float]:
     if not path.exists():
         pytest.skip(f"{path.name} is missing; {HOW}")
-    result = check_history(read_history(path, format_name, MODELS[model]), MODELS[model], timeout=20)
+    result = check_history(
+        read_history(path, format_name, MODELS[model]), MODELS[model], timeout=20
+    )
     return result.verdict, result.seconds
 
 
-@pytest.mark.parametrize(("verdict", "number"), [(v, n) for v, numbers in ETCD.items() for n in numbers])
+@pytest.mark.parametrize(
+    ("verdict", "number"), [(v, n) for v, numbers in ETCD.items() for n in numbers]
+)
 def test_jepsen_and_etcd(verdict: str, number: str) -> None:
     assert DATA is not None
     found, seconds = judge(DATA / "jepsen-etcd" / f"etcd_{number}.log", "jepsen", "register")
@@ -35,7 +39,9 @@ def test_jepsen_and_etcd(verdict: str, number: str) -> None:
     assert seconds < 1
 
 
-@pytest.mark.parametrize(("verdict", "name"), [(v, n) for v, names in KEY_VALUE.items() for n in names])
+@pytest.mark.parametrize(
+    ("verdict", "name"), [(v, n) for v, names in KEY_VALUE.items() for n in names]
+)
 def test_key_value(verdict: str, name: str) -> None:
     assert DATA is not None
     found, seconds = judge(DATA / "kv" / f"{name}.txt", "kv", "kv")

@@ -17,7 +17,15 @@ from hypothesis.errors import NoSuchExample
 
 sys.path.insert(0, str(Path(__file__).parent))
 from brute_force import is_linearizable, until
-from constructed import histories, history, key_value_call, operation, record, register_call, with_stale_read
+from constructed import (
+    histories,
+    history,
+    key_value_call,
+    operation,
+    record,
+    register_call,
+    with_stale_read,
+)
 
 from model_check.histories import MODELS, KeyValue, Model, Operation, Register, check_history
 from model_check.histories.checker import CheckerError, confirm
@@ -48,7 +56,10 @@ def test_it_agrees_with_brute_force(model: Model) -> None:
     @given(histories(model))
     def agree(operations: list[Operation]) -> None:
         # A read whose outcome is unknown says nothing; brute force would try it as if its result were known.
-        expected = is_linearizable([o for o in happened(operations) if o.outcome == "ok" or o.function != model.read], model)
+        expected = is_linearizable(
+            [o for o in happened(operations) if o.outcome == "ok" or o.function != model.read],
+            model,
+        )
         assert verdict(operations, model) == expected
         seen.add(expected)
 
@@ -65,15 +76,31 @@ def test_the_operation_shown_is_where_the_history_ceases_to_be_linearizable(mode
         if stuck is None:
             return
         known = [o for o in happened(operations) if o.outcome == "ok" or o.function != model.read]
-        before = [o for o in until(known, stuck.operation, included=False) if o.outcome == "ok" or o.function != model.read]
+        before = [
+            o
+            for o in until(known, stuck.operation, included=False)
+            if o.outcome == "ok" or o.function != model.read
+        ]
         # What returned at the very same moment counts as returned before, if it comes first.
-        if not any(o is not stuck.operation and o.returned == stuck.operation.returned for o in known):
+        if not any(
+            o is not stuck.operation and o.returned == stuck.operation.returned for o in known
+        ):
             assert is_linearizable(before, model)
-        after = [o for o in until(known, stuck.operation, included=True) if o.outcome == "ok" or o.function != model.read]
+        after = [
+            o
+            for o in until(known, stuck.operation, included=True)
+            if o.outcome == "ok" or o.function != model.read
+        ]
         assert not is_linearizable(after, model)
         assert stuck.orders
         for order in stuck.orders:
-            must = [o for o in before if o.outcome == "ok" and o.returned is not None and o.returned < (stuck.operation.returned or 0)]
+            must = [
+                o
+                for o in before
+                if o.outcome == "ok"
+                and o.returned is not None
+                and o.returned < (stuck.operation.returned or 0)
+            ]
             confirm(order, must, model)
             assert all(o in order for o in must)
 
@@ -98,11 +125,17 @@ class _Forgiving(Register):
     """Lets a cas swap whatever the value is."""
 
     def apply(self, state, operation: Operation) -> Next:
-        return operation.arguments[1] if operation.function == "cas" and operation.result else super().apply(state, operation)
+        return (
+            operation.arguments[1]
+            if operation.function == "cas" and operation.result
+            else super().apply(state, operation)
+        )
 
 
 def _timeless(operations: Sequence[Operation]) -> list[Operation]:
-    return [replace(o, invoked=0, returned=math.inf if o.outcome == "ok" else None) for o in operations]
+    return [
+        replace(o, invoked=0, returned=math.inf if o.outcome == "ok" else None) for o in operations
+    ]
 
 
 def _unknown_as_failed(operations: Sequence[Operation]) -> list[Operation]:
@@ -110,7 +143,12 @@ def _unknown_as_failed(operations: Sequence[Operation]) -> list[Operation]:
 
 
 def _unknown_as_finished(operations: Sequence[Operation]) -> list[Operation]:
-    return [replace(o, outcome="ok", returned=99, result=True if o.function == "cas" else None) if o.outcome == "unknown" else o for o in operations]
+    return [
+        replace(o, outcome="ok", returned=99, result=True if o.function == "cas" else None)
+        if o.outcome == "unknown"
+        else o
+        for o in operations
+    ]
 
 
 @contextmanager
@@ -136,7 +174,10 @@ def _first_option_only(original):
 
 
 def _looking_ahead_too_far(original):
-    return lambda self, option, state, low, window: self._updates[option.operation] in self._needs.home or original(self, option, state, low, window)
+    return lambda self, option, state, low, window: (
+        self._updates[option.operation] in self._needs.home
+        or original(self, option, state, low, window)
+    )
 
 
 def _never_leaving_a_chain(original):
@@ -175,20 +216,40 @@ MUTANTS = {
     "forgets the order of real time": (
         Register(),
         "__init__",
-        lambda init: lambda self, operations, model, *, ahead=True: init(self, _timeless(operations), model, ahead=ahead),
+        lambda init: (
+            lambda self, operations, model, *, ahead=True: init(
+                self, _timeless(operations), model, ahead=ahead
+            )
+        ),
     ),
     "drops unknown operations": (
         Register(),
         "__init__",
-        lambda init: lambda self, operations, model, *, ahead=True: init(self, _unknown_as_failed(operations), model, ahead=ahead),
+        lambda init: (
+            lambda self, operations, model, *, ahead=True: init(
+                self, _unknown_as_failed(operations), model, ahead=ahead
+            )
+        ),
     ),
     "places unknown operations at any price": (
         Register(),
         "__init__",
-        lambda init: lambda self, operations, model, *, ahead=True: init(self, _unknown_as_finished(operations), model, ahead=ahead),
+        lambda init: (
+            lambda self, operations, model, *, ahead=True: init(
+                self, _unknown_as_finished(operations), model, ahead=ahead
+            )
+        ),
     ),
-    "remembers placed operations without the state": (Register(), "_is_explored", _ignoring_the_state),
-    "remembers configurations without the unknown operations": (Register(), "_is_explored", _ignoring_the_unknown),
+    "remembers placed operations without the state": (
+        Register(),
+        "_is_explored",
+        _ignoring_the_state,
+    ),
+    "remembers configurations without the unknown operations": (
+        Register(),
+        "_is_explored",
+        _ignoring_the_unknown,
+    ),
     "never takes a choice back": (Register(), "_options", _first_option_only),
     "merges values that are expected": (_Blind(), "", None),
     "places writes at once": (_WritesObserve(), "", None),
@@ -196,7 +257,11 @@ MUTANTS = {
     "forgets the order of real time of texts": (
         KeyValue(),
         "__init__",
-        lambda init: lambda self, operations, model, *, ahead=True: init(self, _timeless(operations), model, ahead=ahead),
+        lambda init: (
+            lambda self, operations, model, *, ahead=True: init(
+                self, _timeless(operations), model, ahead=ahead
+            )
+        ),
     ),
 }
 
@@ -252,16 +317,29 @@ def test_a_mutant_is_found_out(name: str) -> None:
         expected = is_linearizable(known, model)
         assert verdict(known, model) == expected
         with patched(method, change) if method else nullcontext():
-            found = [Search([o for o in known if o.key == key], mutant).run() for key in {o.key for o in known}]
+            found = [
+                Search([o for o in known if o.key == key], mutant).run()
+                for key in {o.key for o in known}
+            ]
         return (not any(isinstance(f, Stuck) for f in found)) != expected
 
     if name in IDLE:
         assert differs(IDLE[name])
         return
-    if model.name == "register" and any(differs(operations) for operations in (EITHER_OF_TWO_UNKNOWN, THE_LATER_WRITE_FIRST)):
+    if model.name == "register" and any(
+        differs(operations) for operations in (EITHER_OF_TWO_UNKNOWN, THE_LATER_WRITE_FIRST)
+    ):
         return
     try:
-        find(histories(model), differs, settings=settings(max_examples=20_000, phases=[Phase.generate], suppress_health_check=list(HealthCheck)))
+        find(
+            histories(model),
+            differs,
+            settings=settings(
+                max_examples=20_000,
+                phases=[Phase.generate],
+                suppress_health_check=list(HealthCheck),
+            ),
+        )
     except NoSuchExample:
         pytest.fail("no small history tells it from the definition")
 
@@ -279,7 +357,10 @@ def test_a_wrong_linearization_is_refused() -> None:
 
 def test_an_unknown_write_may_take_effect_after_its_client_gave_up_or_never() -> None:
     write = operation(0, 1, None, "write", 1, outcome="unknown")
-    old, new = (lambda at: operation(1, at, at + 1, "read", result=None)), (lambda at: operation(1, at, at + 1, "read", result=1))
+    old, new = (
+        (lambda at: operation(1, at, at + 1, "read", result=None)),
+        (lambda at: operation(1, at, at + 1, "read", result=1)),
+    )
     assert verdict([write, old(10), new(20)], Register())
     assert verdict([write, old(10), old(20)], Register())
     assert not verdict([write, new(10), old(20)], Register())
@@ -299,13 +380,21 @@ def test_a_write_may_not_be_placed_early_because_its_value_is_there() -> None:
 
 
 def test_equal_times_count_as_concurrent() -> None:
-    assert verdict([operation(0, 1, 2, "write", 1), operation(1, 2, 3, "read", result=None)], Register())
-    assert not verdict([operation(0, 1, 2, "write", 1), operation(1, 3, 4, "read", result=None)], Register())
+    assert verdict(
+        [operation(0, 1, 2, "write", 1), operation(1, 2, 3, "read", result=None)], Register()
+    )
+    assert not verdict(
+        [operation(0, 1, 2, "write", 1), operation(1, 3, 4, "read", result=None)], Register()
+    )
 
 
 def test_keys_are_independent() -> None:
     stale = operation(2, 5, 6, "get", result="", key="b")
-    good = [operation(0, 1, 2, "put", "x", key="a"), operation(1, 3, 4, "put", "y", key="b"), operation(0, 5, 6, "get", result="x", key="a")]
+    good = [
+        operation(0, 1, 2, "put", "x", key="a"),
+        operation(1, 3, 4, "put", "y", key="b"),
+        operation(0, 5, 6, "get", result="x", key="a"),
+    ]
     assert verdict(good, KeyValue())
     result = check_history(history(*good, stale), KeyValue())
     assert result.violation is not None
@@ -315,7 +404,15 @@ def test_keys_are_independent() -> None:
 @pytest.mark.parametrize("seed", range(3))
 def test_long_histories_are_judged_both_ways(seed: int) -> None:
     """2,000 operations by 50 clients on ten keys, all clients busy all the time."""
-    recorded = record(KeyValue(), key_value_call, clients=50, operations=2000, keys=[str(k) for k in range(10)], crashes=0.01, seed=seed)
+    recorded = record(
+        KeyValue(),
+        key_value_call,
+        clients=50,
+        operations=2000,
+        keys=[str(k) for k in range(10)],
+        crashes=0.01,
+        seed=seed,
+    )
     stale = with_stale_read(recorded, KeyValue(), 0.9)
     before = time.process_time()
     assert check_history(recorded, KeyValue()).verdict == "linearizable"
@@ -335,12 +432,19 @@ def test_looking_ahead_changes_no_verdict(model: Model, seed: int) -> None:
             return function, () if function == "get" else (f"{next(numbers)};",)
         function = choose.choice(("read", "write", "cas"))
         now = next(numbers)
-        return function, {"read": (), "write": (now,), "cas": (choose.randrange(max(0, now - 6), now + 1), now)}[function]
+        return function, {
+            "read": (),
+            "write": (now,),
+            "cas": (choose.randrange(max(0, now - 6), now + 1), now),
+        }[function]
 
     recorded = record(model, call, clients=5, operations=150, crashes=0.02, seed=seed)
     verdicts = set()
     for judged in (recorded, *(with_stale_read(recorded, model, at) for at in (0.5, 0.9))):
-        ahead, behind = (isinstance(Search(judged.operations, model, ahead=a).run(), Stuck) for a in (True, False))
+        ahead, behind = (
+            isinstance(Search(judged.operations, model, ahead=a).run(), Stuck)
+            for a in (True, False)
+        )
         assert ahead == behind
         verdicts.add(ahead)
         check_history(judged, model)
@@ -350,14 +454,20 @@ def test_looking_ahead_changes_no_verdict(model: Model, seed: int) -> None:
 @pytest.mark.parametrize("seed", range(3))
 def test_many_crashes(seed: int) -> None:
     """Every tenth operation of a register crashes, and stays possible for ever."""
-    recorded = record(Register(), register_call, clients=10, operations=400, crashes=0.05, seed=seed)
+    recorded = record(
+        Register(), register_call, clients=10, operations=400, crashes=0.05, seed=seed
+    )
     assert check_history(recorded, Register(), timeout=20).verdict == "linearizable"
 
 
 def crowded(count: int) -> list[Operation]:
     """Concurrent writes of unlike values, and a read that no order explains: as many configurations as there are sets of them, for a cas tells values apart."""
     writes = [operation(i, 0, 100, "write", i) for i in range(count)]
-    return [*writes, operation(count, 0, 100, "cas", 0, 1, result=False), operation(count + 1, 101, 102, "read", result=-1)]
+    return [
+        *writes,
+        operation(count, 0, 100, "cas", 0, 1, result=False),
+        operation(count + 1, 101, 102, "read", result=-1),
+    ]
 
 
 def test_the_time_limit_makes_it_inconclusive() -> None:
@@ -370,7 +480,10 @@ def test_the_time_limit_makes_it_inconclusive() -> None:
 def test_the_order_of_what_is_never_seen_is_not_tried() -> None:
     """30 texts that nobody sees, while a text is seen that comes back."""
     unseen = [operation(i, 0, 100, "put", f"{i};") for i in range(30)]
-    seen = [operation(40 + i, 10 * i, 10 * i + 5, "get", result=text) for i, text in enumerate(("a", "b", "a"))]
+    seen = [
+        operation(40 + i, 10 * i, 10 * i + 5, "get", result=text)
+        for i, text in enumerate(("a", "b", "a"))
+    ]
     puts = [operation(50 + i, 0, 100, "put", text) for i, text in enumerate("ab")]
     assert isinstance(Search([*unseen, *puts, *seen], KeyValue()).run(steps=1_000), Stuck)
     assert not isinstance(Search([*unseen, *puts, *seen[:2]], KeyValue()).run(steps=1_000), Stuck)
@@ -385,8 +498,13 @@ def test_interruption_makes_it_inconclusive(monkeypatch: pytest.MonkeyPatch) -> 
     assert (result.verdict, result.stopped) == ("undecided", "interrupted")
 
 
-@pytest.mark.parametrize(("error", "stopped"), [(KeyboardInterrupt, "interrupted"), (Timeout, "stopped after the time limit of 5 s")])
-def test_a_verdict_stands_where_its_explanation_is_cut_short(monkeypatch: pytest.MonkeyPatch, error: type[BaseException], stopped: str) -> None:
+@pytest.mark.parametrize(
+    ("error", "stopped"),
+    [(KeyboardInterrupt, "interrupted"), (Timeout, "stopped after the time limit of 5 s")],
+)
+def test_a_verdict_stands_where_its_explanation_is_cut_short(
+    monkeypatch: pytest.MonkeyPatch, error: type[BaseException], stopped: str
+) -> None:
     def cut_short(*_: object) -> None:
         raise error
 

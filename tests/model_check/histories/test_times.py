@@ -34,14 +34,23 @@ def test_the_last_digit_decides(clock, read_at, verdict, tmp_path):
     lines = []
     for name, arguments, at in (("write", [1], 0), ("write", [2], 2), ("read", [], read_at)):
         invoked, returned = (clock.replace("#", str(time)) for time in (at, at + 1))
-        line = {"client": at, "operation": name, "arguments": arguments, "outcome": "ok", "result": 1}
+        line = {
+            "client": at,
+            "operation": name,
+            "arguments": arguments,
+            "outcome": "ok",
+            "result": 1,
+        }
         lines.append(f'{json.dumps(line)[:-1]}, "invoked": {invoked}, "returned": {returned}}}\n')
     (path := tmp_path / "history").write_text("".join(lines))
     assert check_history(read_history(path, "ionian", Register()), Register()).verdict == verdict
 
 
 def test_short_and_long_times_keep_their_order_and_are_floats():
-    times = [read_time(1, "at", f"2026-12-01T09:30:00.{digits}Z") for digits in ("099999999", "1", "100000001")]
+    times = [
+        read_time(1, "at", f"2026-12-01T09:30:00.{digits}Z")
+        for digits in ("099999999", "1", "100000001")
+    ]
     assert times[0] < times[1] < times[2]
     assert json.dumps(times[2]) == "1796117400.1"
 
@@ -50,7 +59,9 @@ def test_gos_text_for_a_time_counts_its_zone():
     assert read_time(1, "at", "2026-12-01 10:30:00.5 +0100 CET m=+12.000000001") == 1796117400.5
 
 
-@pytest.mark.parametrize("value", [10**400, "1e999", "1e-" + "9" * 30, "9" * 5000, True, "soon"], ids=range(6))
+@pytest.mark.parametrize(
+    "value", [10**400, "1e999", "1e-" + "9" * 30, "9" * 5000, True, "soon"], ids=range(6)
+)
 def test_what_is_no_time(value):
     with pytest.raises(BadLine, match="at must be a time"):
         read_time(1, "at", value)
@@ -60,6 +71,8 @@ def test_what_is_no_time(value):
 def test_a_history_without_a_response_is_undecided(outcome, tmp_path, capsys):
     line = {"client": 1, "operation": "write", "arguments": [1], "invoked": 0, "outcome": outcome}
     (path := tmp_path / "history").write_text(json.dumps(line))
-    assert run(["linearize", str(path), "--model", "register", "--json", str(tmp_path / "json")]) == 3
+    assert (
+        run(["linearize", str(path), "--model", "register", "--json", str(tmp_path / "json")]) == 3
+    )
     assert "no response was checked" in capsys.readouterr().out
     assert json.loads((tmp_path / "json").read_text())[0]["objection"] == "no response was checked"

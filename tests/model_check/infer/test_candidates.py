@@ -26,7 +26,10 @@ PATIENT = Limits(timeout=60.0)
 
 TEXT = Path("proofs/paxos.py").read_text(encoding="utf-8")
 METHODS = {
-    method.name: "\n".join(TEXT.splitlines()[method.decorator_list[0].lineno - 1 : method.end_lineno]) + "\n"
+    method.name: "\n".join(
+        TEXT.splitlines()[method.decorator_list[0].lineno - 1 : method.end_lineno]
+    )
+    + "\n"
     for method in ast.walk(ast.parse(TEXT))
     if isinstance(method, ast.FunctionDef) and method.decorator_list
 }
@@ -70,13 +73,19 @@ def without(load_spec: Load, deleted: tuple[str, ...]) -> type[Protocol]:
 def offering(load_spec: Load, proof: type[Protocol], methods: str) -> type[Protocol]:
     """A class of candidates for a proof."""
     header = f"from spec.paxos import *\nfrom {proof.__module__} import *\nfrom {proof.__module__} import PaxosProof\nfrom spec.language import lemma\n"
-    offered: type[Protocol] = load_spec(f'{header}\n\nclass Candidates(PaxosProof):\n    """Candidates."""\n\n{methods}').Candidates
+    offered: type[Protocol] = load_spec(
+        f'{header}\n\nclass Candidates(PaxosProof):\n    """Candidates."""\n\n{methods}'
+    ).Candidates
     return offered
 
 
 def completed(load_spec: Load, deleted: tuple[str, ...]) -> Suggestion:
     proof = without(load_spec, deleted)
-    return suggest(proof, offering(load_spec, proof, "\n".join(METHODS[name] for name in deleted) + OTHERS), limits=PATIENT)
+    return suggest(
+        proof,
+        offering(load_spec, proof, "\n".join(METHODS[name] for name in deleted) + OTHERS),
+        limits=PATIENT,
+    )
 
 
 def test_the_proof_has_the_lemmas_that_are_deleted_here() -> None:
@@ -91,7 +100,12 @@ def test_two_deleted_lemmas_are_found_among_many_candidates(load_spec: Load) -> 
     assert found.true_there < found.offered
     assert found.complete
     assert "proposals_are_safe" in found.suggested
-    assert not {"one_vote_per_acceptor", "votes_agree_with_last_votes", "promises_without_votes", "proposals_follow_prepares"} & set(found.suggested)
+    assert not {
+        "one_vote_per_acceptor",
+        "votes_agree_with_last_votes",
+        "promises_without_votes",
+        "proposals_follow_prepares",
+    } & set(found.suggested)
 
 
 @pytest.mark.long
@@ -109,7 +123,8 @@ def test_what_is_suggested_is_a_proof_by_itself(load_spec: Load) -> None:
     found = suggest(proof, limits=PATIENT)
     assert found.complete, "the templates alone suffice"
     methods = "\n".join(
-        f'    @lemma("found")\n    def {name}(self) -> bool:\n        """Found."""\n        return {text}\n' for name, text in found.suggested.items()
+        f'    @lemma("found")\n    def {name}(self) -> bool:\n        """Found."""\n        return {text}\n'
+        for name, text in found.suggested.items()
     )
     whole = offering(load_spec, proof, methods)
     prover = Prover(whole, frozenset(), Limits())
@@ -126,14 +141,21 @@ def test_without_the_heart_of_the_proof_nothing_completes_it(load_spec: Load) ->
 def test_what_another_template_implies_is_not_tried(load_spec: Load) -> None:
     found = {t.text: t for t in templates(PaxosProof)}
     below = "all(x.highest_vote is None or x.highest_vote.ballot < x.ballot for x in self.promises)"
-    at_most = "all(x.highest_vote is None or x.highest_vote.ballot <= x.ballot for x in self.promises)"
+    at_most = (
+        "all(x.highest_vote is None or x.highest_vote.ballot <= x.ballot for x in self.promises)"
+    )
     assert below in found[at_most].implied_by
 
 
 def test_a_small_scope_is_explored_as_a_whole() -> None:
     states, all_states = explore(Paxos(Scope(acceptor=2, ballot=1, value=1)), 2_000)
     assert all_states
-    assert len(states) == check(Paxos(Scope(acceptor=2, ballot=1, value=1)), engine="interpreter", symmetry=False).distinct_states
+    assert (
+        len(states)
+        == check(
+            Paxos(Scope(acceptor=2, ballot=1, value=1)), engine="interpreter", symmetry=False
+        ).distinct_states
+    )
 
 
 def test_a_large_scope_is_explored_in_part_and_in_depth() -> None:
@@ -145,5 +167,8 @@ def test_a_large_scope_is_explored_in_part_and_in_depth() -> None:
 
 
 def test_candidates_of_another_protocol_are_refused() -> None:
-    with pytest.raises(SpecError, match="Paxos has no property `promises_bind`; write the candidates as lemmas of a class derived from PaxosProof"):
+    with pytest.raises(
+        SpecError,
+        match="Paxos has no property `promises_bind`; write the candidates as lemmas of a class derived from PaxosProof",
+    ):
         suggest(PaxosProof, Paxos)

@@ -123,7 +123,9 @@ def random_clause(dice, spec, found):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [0, *(pytest.param(n, marks=pytest.mark.long) for n in range(1, 6))])
+@pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(n, marks=pytest.mark.long) for n in range(1, 6))]
+)
 def test_the_text_of_a_clause_is_true_where_the_samples_say_so(load_spec, seed):
     spec = load_spec(EVERY_TYPE).Everything
     found, dice = predicates(spec), random.Random(seed)
@@ -174,5 +176,9 @@ def test_a_counterexample_is_a_step_that_breaks_its_clause():
 
 def test_what_an_action_asks_of_a_quorum_is_a_predicate():
     chains = [p for p in predicates_of_text(Paxos.ir) if p.kind == Kind.CHAIN]
-    clauses = [Clause((next(atoms_of([p], variables_of(dict.fromkeys(p.sorts, 1)))),)) for p in chains]
-    assert "self.safe_by_reports(b, v, q) for q in quorums(Acceptor)" in " ".join(x.text for x in draft_of(Paxos, clauses).lemmas)
+    clauses = [
+        Clause((next(atoms_of([p], variables_of(dict.fromkeys(p.sorts, 1)))),)) for p in chains
+    ]
+    assert "self.safe_by_reports(b, v, q) for q in quorums(Acceptor)" in " ".join(
+        x.text for x in draft_of(Paxos, clauses).lemmas
+    )

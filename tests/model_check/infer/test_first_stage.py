@@ -76,8 +76,14 @@ def test_a_template_is_printed_as_a_lemma_to_paste(suggested, too_large, tmp_pat
 def test_a_large_spec_gets_what_the_candidates_prove(suggested, too_large):
     # No template speaks of the content of an Option that has no key.
     spec = DESK.replace("    asked:", "    last: Option[Node]\n    next: Option[Node]\n    asked:")
-    spec = spec.replace("self.asked = Set()", "self.asked = Set()\n        self.last = None\n        self.next = None")
-    spec = spec.replace("self.asked |= {n}", "self.asked |= {n}\n        self.last = self.next\n        self.next = n")
+    spec = spec.replace(
+        "self.asked = Set()",
+        "self.asked = Set()\n        self.last = None\n        self.next = None",
+    )
+    spec = spec.replace(
+        "self.asked |= {n}",
+        "self.asked |= {n}\n        self.last = self.next\n        self.next = n",
+    )
     spec += "\n    @invariant\n    def last_has_asked(self) -> bool:\n        return self.last is None or self.last in self.asked\n"
     status, report = suggested(spec)
     assert status == 3

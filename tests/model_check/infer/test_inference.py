@@ -25,7 +25,11 @@ from spec.raft import Raft
 FOLDER = Path(__file__).parents[3] / "benchmarks" / "inference"
 PROTOCOLS = sorted((FOLDER / "protocols").glob("*.py"))
 QUICK = ("client_server", "ticket_lock", "sharded_store_no_lost_keys")
-LOCK = (FOLDER / "textbook" / "lock_server.py").read_text(encoding="utf-8").partition("\n\nclass Proof")[0]
+LOCK = (
+    (FOLDER / "textbook" / "lock_server.py")
+    .read_text(encoding="utf-8")
+    .partition("\n\nclass Proof")[0]
+)
 PATIENT = 3_000  # seconds of the clock, on a busy machine
 
 HALVES = """
@@ -90,7 +94,9 @@ def suggested(capsys, path, *options):
 
 
 def pasted(report):
-    return "".join(re.findall(r"^(?:    .*)?\n", report.partition("subclass:\n")[2], flags=re.MULTILINE))
+    return "".join(
+        re.findall(r"^(?:    .*)?\n", report.partition("subclass:\n")[2], flags=re.MULTILINE)
+    )
 
 
 @pytest.mark.slow
@@ -117,7 +123,13 @@ def test_textbook_specs_are_proved(spec):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("path", [pytest.param(p, id=p.stem, marks=[] if p.stem in QUICK else pytest.mark.long) for p in PROTOCOLS])
+@pytest.mark.parametrize(
+    "path",
+    [
+        pytest.param(p, id=p.stem, marks=[] if p.stem in QUICK else pytest.mark.long)
+        for p in PROTOCOLS
+    ],
+)
 def test_protocols_of_the_field_are_proved(path):
     found = infer(find_protocol(str(path)), max_seconds=PATIENT)
     assert found.verdict == "proved"
@@ -125,7 +137,13 @@ def test_protocols_of_the_field_are_proved(path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["termination", *(pytest.param(n, marks=pytest.mark.long) for n in ("fenced_lock", "register"))])
+@pytest.mark.parametrize(
+    "name",
+    [
+        "termination",
+        *(pytest.param(n, marks=pytest.mark.long) for n in ("fenced_lock", "register")),
+    ],
+)
 def test_examples_are_proved(name):
     spec = find_protocol(str(FOLDER.parents[1] / "examples" / "protocols" / f"{name}.py"))
     assert infer(spec, max_seconds=PATIENT).verdict == "proved"
@@ -135,11 +153,15 @@ def test_examples_are_proved(name):
 def test_paxos_is_proved_without_a_given_lemma():
     found = infer(Paxos, max_seconds=PATIENT)
     assert found.verdict == "proved"
-    assert {"agreement", "validity", "stability", "voting"} <= {o.obligation.lemma for o in found.proof.outcomes}
+    assert {"agreement", "validity", "stability", "voting"} <= {
+        o.obligation.lemma for o in found.proof.outcomes
+    }
 
 
 def test_a_wrong_spec_gets_its_run(tmp_path, capsys):
-    (tmp_path / "lock.py").write_text(LOCK.replace("self.free and n in self.asked", "n in self.asked"))
+    (tmp_path / "lock.py").write_text(
+        LOCK.replace("self.free and n in self.asked", "n in self.asked")
+    )
     status, report = suggested(capsys, tmp_path / "lock.py")
     assert status == 1
     assert "VIOLATED  mutex after 6 steps" in report
@@ -163,7 +185,9 @@ def test_the_search_is_not_trusted(load_spec, monkeypatch, text):
     spec = load_spec(LOCK).LockServer
     monkeypatch.setattr(inference, "LEVELS", [1])
     monkeypatch.setattr(inference, "larger_scopes", lambda _: [])
-    monkeypatch.setattr(inference, "draft_of", lambda *_: Draft(spec, (Lemma("wrong", text),), (), ("lemma",)))
+    monkeypatch.setattr(
+        inference, "draft_of", lambda *_: Draft(spec, (Lemma("wrong", text),), (), ("lemma",))
+    )
     found = infer(spec)
     assert (found.verdict, found.open, found.draft.lemmas) == ("not_proved", ("mutex",), ())
 
@@ -207,7 +231,11 @@ def test_an_interrupted_search_ends_in_good_order(load_spec):
 
 
 def test_a_spec_without_an_initial_state_is_not_proved(load_spec):
-    spec = load_spec(LOCK.replace("def init(self) -> None:", "def init(self, n: Node) -> None:\n        require(n != n)")).LockServer
+    spec = load_spec(
+        LOCK.replace(
+            "def init(self) -> None:", "def init(self, n: Node) -> None:\n        require(n != n)"
+        )
+    ).LockServer
     assert infer(spec).verdict != "proved"
 
 
@@ -236,7 +264,16 @@ class Guesses(LockServer):
 def test_the_lemmas_do_not_depend_on_hashes(load_spec):
     file = inspect.getfile(load_spec(LOCK).LockServer)
     command = [sys.executable, "-m", "ionian", "prove", file, "--suggest"]
-    runs = [subprocess.run(command, env=os.environ | {"PYTHONHASHSEED": seed}, capture_output=True, text=True, check=True) for seed in "12"]
+    runs = [
+        subprocess.run(
+            command,
+            env=os.environ | {"PYTHONHASHSEED": seed},
+            capture_output=True,
+            text=True,
+            check=True,
+        )
+        for seed in "12"
+    ]
     assert "@lemma" in pasted(runs[0].stdout)
     assert pasted(runs[0].stdout) == pasted(runs[1].stdout)
 

@@ -18,10 +18,30 @@ import z3
 
 from model_check.prove.obligations import Encoding
 from model_check.prove.sorts import is_interned
-from model_check.prove.values import Entries, Members, Optional, Record, Related, Scalar, Shape, Value, shapes
+from model_check.prove.values import (
+    Entries,
+    Members,
+    Optional,
+    Record,
+    Related,
+    Scalar,
+    Shape,
+    Value,
+    shapes,
+)
 from spec.language import Map, Protocol, Seq, State, Window
 from spec.language.context import activate
-from spec.language.types import BoolType, EnumType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType
+from spec.language.types import (
+    BoolType,
+    EnumType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+)
 from spec.language.values import elements, quorums
 
 ABSENT = object()
@@ -62,7 +82,13 @@ def shapes_of(type_: Type) -> list[tuple[Shape, tuple[Type, ...]]]:
 class Structure:
     """One state of a protocol at a scope; `records` are the elements of the sorts of interned records."""
 
-    def __init__(self, protocol: Protocol, state: State, records: Mapping[str, list[Any]], chance: random.Random) -> None:
+    def __init__(
+        self,
+        protocol: Protocol,
+        state: State,
+        records: Mapping[str, list[Any]],
+        chance: random.Random,
+    ) -> None:
         activate(protocol.context)
         self.domains: dict[str, list[Any]] = {"Bool": [False, True], **records}
         self.constants: dict[str, Any] = {}
@@ -79,7 +105,11 @@ class Structure:
         self._types(protocol)
         for variable in protocol.ir.variables:
             held = getattr(state, variable.name)
-            read = functools.partial(_entry, held) if variable.keys else functools.partial(_itself, held)
+            read = (
+                functools.partial(_entry, held)
+                if variable.keys
+                else functools.partial(_itself, held)
+            )
             self._define(variable.name, variable.value_type, len(variable.keys), read)
 
     def _types(self, protocol: Protocol) -> None:
@@ -121,14 +151,22 @@ class Structure:
             case SetType(of=of):
                 for shape, columns in shapes_of(of):
                     suffix = "".join(f"#{int(p)}" for p in shape)
-                    self.functions[name + suffix, keys + len(columns)] = self._membership(of, shape, keys, read)
+                    self.functions[name + suffix, keys + len(columns)] = self._membership(
+                        of, shape, keys, read
+                    )
             case SeqType(of=of, index=index) | WindowType(of=of, index=index):
                 for bound in ("after", "last"):
-                    self._define_scalar(f"{name}.{bound}", index, keys, part(operator.attrgetter(bound)))
+                    self._define_scalar(
+                        f"{name}.{bound}", index, keys, part(operator.attrgetter(bound))
+                    )
 
                 def entry(*k: Any) -> Any:
                     held = read(*k[:-1])
-                    return held[k[-1]] if held is not ABSENT and held.after < k[-1] <= held.last else ABSENT
+                    return (
+                        held[k[-1]]
+                        if held is not ABSENT and held.after < k[-1] <= held.last
+                        else ABSENT
+                    )
 
                 self._define(f"{name}.entry", of, keys + 1, entry)
 
@@ -144,11 +182,17 @@ class Structure:
             return values[k]
 
         self.functions[name, keys] = get
-        self.functions[name, keys + 1] = lambda *k: (held := read(*k[:-1])) is not ABSENT and held == k[-1]
-        self.functions[f"{name}.above", keys + 1] = lambda *k: (held := read(*k[:-1])) is not ABSENT and k[-1] < held
+        self.functions[name, keys + 1] = lambda *k: (
+            (held := read(*k[:-1])) is not ABSENT and held == k[-1]
+        )
+        self.functions[f"{name}.above", keys + 1] = lambda *k: (
+            (held := read(*k[:-1])) is not ABSENT and k[-1] < held
+        )
 
     @staticmethod
-    def _membership(of: Type, shape: Shape, keys: int, read: Callable[..., Any]) -> Callable[..., bool]:
+    def _membership(
+        of: Type, shape: Shape, keys: int, read: Callable[..., Any]
+    ) -> Callable[..., bool]:
         return lambda *k: unflatten(of, list(shape), list(k[keys:])) in read(*k[:keys])
 
     def anything(self, name: str, sort: str) -> Any:
@@ -167,7 +211,9 @@ class Formula:
         self._fresh = itertools.count()
         source = self._source(term.as_ast(), [])
         # Every name in the source is an index into F, D or c: nothing but the formula's own structure is executed.
-        self.evaluate: Callable[[Mapping[tuple[str, int], Any], Mapping[str, list[Any]], Mapping[str, Any]], Any] = eval(f"lambda F, D, c: {source}")
+        self.evaluate: Callable[
+            [Mapping[tuple[str, int], Any], Mapping[str, list[Any]], Mapping[str, Any]], Any
+        ] = eval(f"lambda F, D, c: {source}")
 
     def __call__(self, structure: Structure, values: Mapping[str, Any]) -> Any:
         """The value of the term; constants that are not given are the structure's."""
@@ -181,12 +227,21 @@ class Formula:
             case z3.Z3_VAR_AST:
                 return bound[-1 - z3.Z3_get_index_value(context, ast)]
             case z3.Z3_QUANTIFIER_AST:
-                names = [f"x{next(self._fresh)}" for _ in range(z3.Z3_get_quantifier_num_bound(context, ast))]
-                loops = " ".join(f"for {n} in D[{_sort_name(context, z3.Z3_get_quantifier_bound_sort(context, ast, i))!r}]" for i, n in enumerate(names))
+                names = [
+                    f"x{next(self._fresh)}"
+                    for _ in range(z3.Z3_get_quantifier_num_bound(context, ast))
+                ]
+                loops = " ".join(
+                    f"for {n} in D[{_sort_name(context, z3.Z3_get_quantifier_bound_sort(context, ast, i))!r}]"
+                    for i, n in enumerate(names)
+                )
                 body = self._source(z3.Z3_get_quantifier_body(context, ast), [*bound, *names])
                 return f"{'all' if z3.Z3_is_quantifier_forall(context, ast) else 'any'}({body} {loops})"
         declared = z3.Z3_get_app_decl(context, ast)
-        parts = [self._source(z3.Z3_get_app_arg(context, ast, i), bound) for i in range(z3.Z3_get_app_num_args(context, ast))]
+        parts = [
+            self._source(z3.Z3_get_app_arg(context, ast, i), bound)
+            for i in range(z3.Z3_get_app_num_args(context, ast))
+        ]
         name = z3.Z3_get_symbol_string(context, z3.Z3_get_decl_name(context, declared))
         match kind := z3.Z3_get_decl_kind(context, declared):
             case z3.Z3_OP_TRUE | z3.Z3_OP_FALSE:
@@ -233,7 +288,9 @@ class Solutions:
         known: set[str] = set()
 
         def unknown(formula: Formula) -> list[tuple[str, str]]:
-            return [(n, s) for n, s in formula.constants.items() if is_witness(n) and n not in known]
+            return [
+                (n, s) for n, s in formula.constants.items() if is_witness(n) and n not in known
+            ]
 
         while left:
             formula = min(left, key=lambda f: len(unknown(f)))
@@ -248,7 +305,13 @@ class Solutions:
 
     def of(self, structure: Structure) -> Iterator[dict[str, Any]]:
         """The solutions in a structure."""
-        fixed = {n: s for step in self._plan if isinstance(step, Formula) for n, s in step.constants.items() if not is_witness(n)}
+        fixed = {
+            n: s
+            for step in self._plan
+            if isinstance(step, Formula)
+            for n, s in step.constants.items()
+            if not is_witness(n)
+        }
         values = {n: structure.anything(n, s) for n, s in fixed.items()}
 
         def extend(position: int) -> Iterator[dict[str, Any]]:
@@ -321,14 +384,20 @@ class Reader:
     def _related(self, value: Related) -> Read:
         name, x = self.constant(value.sort)
         holds = self.formula(value.holds(x))
-        above = self.formula(value.above(x)) if isinstance(value.type, SortType) and value.type.ordered else None
+        above = (
+            self.formula(value.above(x))
+            if isinstance(value.type, SortType) and value.type.ordered
+            else None
+        )
         sort = value.sort.name()
 
         def read(s: Structure, c: Mapping[str, Any]) -> Any:
             found = [e for e in s.domains[sort] if holds(s, {**c, name: e})]
             if len(found) != 1:
                 return Broken(f"{len(found)} values")
-            if above is not None and any(above(s, {**c, name: e}) != (e < found[0]) for e in s.domains[sort]):
+            if above is not None and any(
+                above(s, {**c, name: e}) != (e < found[0]) for e in s.domains[sort]
+            ):
                 return Broken("below another value")
             return found[0]
 
@@ -339,7 +408,14 @@ class Reader:
         tests = []
         for shape, types in shapes_of(of):
             named = [self.constant(self.encoding.universe.sort(t)) for t in types]
-            tests.append((shape, [n for n, _ in named], [x.sort().name() for _, x in named], self.formula(value.has(shape, tuple(x for _, x in named)))))
+            tests.append(
+                (
+                    shape,
+                    [n for n, _ in named],
+                    [x.sort().name() for _, x in named],
+                    self.formula(value.has(shape, tuple(x for _, x in named))),
+                )
+            )
 
         def read(s: Structure, c: Mapping[str, Any]) -> Any:
             found = set()
@@ -362,11 +438,15 @@ class Reader:
             broken = next((e for e in held if isinstance(e, Broken)), None)
             if broken is not None:
                 return broken
-            return (Seq if isinstance(type_, SeqType) else Window)(type_.index.cls, first, tuple(held))
+            return (Seq if isinstance(type_, SeqType) else Window)(
+                type_.index.cls, first, tuple(held)
+            )
 
         return read
 
-    def variable(self, state: Mapping[str, Callable[[tuple[z3.ExprRef, ...]], Value]], name: str) -> Read:
+    def variable(
+        self, state: Mapping[str, Callable[[tuple[z3.ExprRef, ...]], Value]], name: str
+    ) -> Read:
         """How to read a variable of a symbolic state."""
         keys = self.encoding.ir.variable(name).keys
         named = [self.constant(self.encoding.universe.sort(k)) for k in keys]

@@ -43,16 +43,27 @@ def judged(protocol: Protocol, action: str, state: State) -> Iterator[Claims]:
             yield frozenset({Obligation(action, prop.name)})
         elif value == UNDEFINED:
             # In logic, every property has some value. So the prover may also say that an invariant fails.
-            yield frozenset({Obligation(IMPLICATION, DEFINED), *(Obligation(action, p.name) for p in invariants)})
+            yield frozenset(
+                {
+                    Obligation(IMPLICATION, DEFINED),
+                    *(Obligation(action, p.name) for p in invariants),
+                }
+            )
 
 
 def false_claims(protocol: Protocol, chance: random.Random) -> set[Claims]:
     """All that some reachable and some random states show to be false."""
-    found = {claims for state in protocol.initial_states() for claims in judged(protocol, INITIATION, state)}
+    found = {
+        claims
+        for state in protocol.initial_states()
+        for claims in judged(protocol, INITIATION, state)
+    }
     state = protocol.initial_states()[0]
     for number in range(REACHED + DRAWN):
         after = steps(protocol, state)
-        if all(value_of(protocol, p, state, None) is True for p in protocol.ir.of_kind("invariant")):
+        if all(
+            value_of(protocol, p, state, None) is True for p in protocol.ir.of_kind("invariant")
+        ):
             for step, reached in after.items():
                 if not isinstance(reached, State):
                     found.add(frozenset({Obligation(step.action, DEFINED)}))
@@ -60,8 +71,18 @@ def false_claims(protocol: Protocol, chance: random.Random) -> set[Claims]:
                 found |= {*judged(protocol, step.action, reached)}
                 for prop in protocol.ir.of_kind("action_property"):
                     if (value := value_of(protocol, prop, state, reached)) is not True:
-                        found.add(frozenset({Obligation(step.action, DEFINED if value == UNDEFINED else prop.name)}))
-        ways = [reached for reached in after.values() if isinstance(reached, State) and reached != state]
+                        found.add(
+                            frozenset(
+                                {
+                                    Obligation(
+                                        step.action, DEFINED if value == UNDEFINED else prop.name
+                                    )
+                                }
+                            )
+                        )
+        ways = [
+            reached for reached in after.values() if isinstance(reached, State) and reached != state
+        ]
         state = chance.choice(ways) if ways and number < REACHED else random_state(protocol, chance)
     return found
 
@@ -69,7 +90,10 @@ def false_claims(protocol: Protocol, chance: random.Random) -> set[Claims]:
 def is_proved(prover: Prover, obligation: Obligation) -> bool:
     """Whether the solver refutes each query of an obligation with all lemmas."""
     support = prover.everything(obligation)
-    return all(prover.check(query, support, SECONDS) == z3.unsat for query in prover.encoding.queries(obligation))
+    return all(
+        prover.check(query, support, SECONDS) == z3.unsat
+        for query in prover.encoding.queries(obligation)
+    )
 
 
 def compare(chance: random.Random, folder: Path, seen: Counter[str]) -> None:
@@ -77,16 +101,24 @@ def compare(chance: random.Random, folder: Path, seen: Counter[str]) -> None:
     try:
         cls: type[Protocol] = load(Generator(chance, loose=True).protocol(), folder).P
         # The positions of a sequence must come last.
-        cls.order = tuple(sorted((sort.cls for sort in cls.ir.sorts), key=lambda c: c.__name__ == "Index"))
+        cls.order = tuple(
+            sorted((sort.cls for sort in cls.ir.sorts), key=lambda c: c.__name__ == "Index")
+        )
         prover = Prover(cls, frozenset(), Limits())
     except SpecError:
         return  # the language, or the logic, has no form for the protocol
-    for claims in sorted(false_claims(cls(Scope(**dict.fromkeys(cls.sort_names(), 2))), chance), key=str):
+    for claims in sorted(
+        false_claims(cls(Scope(**dict.fromkeys(cls.sort_names(), 2))), chance), key=str
+    ):
         try:
-            assert not all(is_proved(prover, obligation) for obligation in claims), f"the prover claims {claims}, and CPython finds it false"
+            assert not all(is_proved(prover, obligation) for obligation in claims), (
+                f"the prover claims {claims}, and CPython finds it false"
+            )
         except SpecError:
             continue  # as above
-        seen["undefined" if any(obligation.lemma == DEFINED for obligation in claims) else "violated"] += 1
+        seen[
+            "undefined" if any(obligation.lemma == DEFINED for obligation in claims) else "violated"
+        ] += 1
 
 
 def compare_steps(chance: random.Random, folder: Path) -> bool:

@@ -49,7 +49,9 @@ class Updates:
         if depth and self.chance.random() < 0.4:
             bound = self.pick(NAMES)
             return f"{self.pick(['all', 'any'])}({self.condition([*names, bound], depth - 1)} for {bound} in Node)"
-        return self.pick(["{} == {}", "{} != {}", "self.linked[{}, {}]", "{} in self.seen[{}]"]).format(self.node(names), self.node(names))
+        return self.pick(
+            ["{} == {}", "{} != {}", "self.linked[{}, {}]", "{} in self.seen[{}]"]
+        ).format(self.node(names), self.node(names))
 
     def statement(self, names: list[str], calls: bool) -> str:
         a, b, c = (self.node(names) for _ in range(3))
@@ -59,7 +61,9 @@ class Updates:
             case "set":
                 return f"self.seen[{a}] {self.pick(['|=', '-='])} {{{b}, {c}}}"
             case "if":
-                return f"if {self.condition(names)}:\n{indent(self.statement(names, calls), '    ')}"
+                return (
+                    f"if {self.condition(names)}:\n{indent(self.statement(names, calls), '    ')}"
+                )
             case _:
                 return f"self.change({a}, {b})"
 
@@ -71,4 +75,10 @@ class Updates:
         loop = f"for {each} in Node:\n{indent(self.block([given[0], each], True), '    ')}"
         action = indent(self.pick([loop, loop, self.block(given, True)]), " " * 8)
         guard = self.pick(["True", "n == p", "n != p"])
-        return SPEC.format(guard=guard, own=own, given=given, procedure=indent(self.block(own, False), " " * 8), action=action)
+        return SPEC.format(
+            guard=guard,
+            own=own,
+            given=given,
+            procedure=indent(self.block(own, False), " " * 8),
+            action=action,
+        )

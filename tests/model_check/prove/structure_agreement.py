@@ -23,7 +23,9 @@ from spec.language.values import Undefined
 Arguments = tuple[Any, ...]
 
 
-def attempt(protocol: Protocol, state: State, action: ir.Action, arguments: Arguments) -> State | type[Exception]:
+def attempt(
+    protocol: Protocol, state: State, action: ir.Action, arguments: Arguments
+) -> State | type[Exception]:
     """The state after an action by CPython, or why there is none."""
     activate(protocol.context)
     frame = protocol.frame(state, frozenset(v.name for v in protocol.ir.variables if v.keys))
@@ -42,7 +44,9 @@ def steps(protocol: Protocol, state: State) -> dict[str, dict[Arguments, State |
     found: dict[str, dict[Arguments, State | type[Exception]]] = {}
     for action in protocol.ir.actions:
         choices = [tuple(v for _, v in step.arguments) for step in protocol.choices(action, state)]
-        found[action.name] = {arguments: attempt(protocol, state, action, arguments) for arguments in choices}
+        found[action.name] = {
+            arguments: attempt(protocol, state, action, arguments) for arguments in choices
+        }
     return found
 
 
@@ -52,7 +56,9 @@ def interned(protocol: Protocol, states: list[State]) -> dict[str, list[Any]]:
     for variable in protocol.ir.variables:
         if isinstance(variable.type, SetType) and is_interned(variable.type.of):
             for state in states:
-                found.setdefault(str(variable.type.of), {}).update(dict.fromkeys(getattr(state, variable.name)))
+                found.setdefault(str(variable.type.of), {}).update(
+                    dict.fromkeys(getattr(state, variable.name))
+                )
     return {name: list(records) for name, records in found.items()}
 
 
@@ -63,7 +69,11 @@ class PathReader:
         reader = Reader(encoding)
         self._arguments = [reader.value(value) for _, value in path.parameters]
         # A variable that the path leaves alone is the very one of the state before.
-        self._changed = {n: reader.variable(path.frame.state, n) for n in encoding.state if path.frame.state[n] is not encoding.state[n]}
+        self._changed = {
+            n: reader.variable(path.frame.state, n)
+            for n in encoding.state
+            if path.frame.state[n] is not encoding.state[n]
+        }
         self._solutions = Solutions(path.facts, reader.constants)
 
     def taken(self, structure: Structure, before: State) -> set[tuple[Arguments, State]]:
@@ -71,7 +81,10 @@ class PathReader:
         found = set()
         for values in self._solutions.of(structure):
             arguments = tuple(read(structure, values) for read in self._arguments)
-            after = {**dict(before.items()), **{n: read(structure, values) for n, read in self._changed.items()}}
+            after = {
+                **dict(before.items()),
+                **{n: read(structure, values) for n, read in self._changed.items()},
+            }
             found.add((arguments, State(tuple(after), tuple(after.values()))))
         return found
 
@@ -84,8 +97,17 @@ class Agreement:
 
     def __init__(self, protocol: type[Protocol], without: frozenset[str] = frozenset()) -> None:
         self.encoding = Encoding(protocol, without)
-        self.readers = {a.name: [PathReader(self.encoding, p) for p in self.encoding.steps.paths(a, self.encoding.state)] for a in protocol.ir.actions}
-        self._axioms = [(claim, Formula(claim)) for claim in (*self.encoding.axioms, *self.encoding.totality.values())]
+        self.readers = {
+            a.name: [
+                PathReader(self.encoding, p)
+                for p in self.encoding.steps.paths(a, self.encoding.state)
+            ]
+            for a in protocol.ir.actions
+        }
+        self._axioms = [
+            (claim, Formula(claim))
+            for claim in (*self.encoding.axioms, *self.encoding.totality.values())
+        ]
         self.taken = Counter[tuple[str, int]]()
         self.values = Counter[tuple[str, bool]]()
         self._properties: dict[tuple[str, bool], Formula] = {}
@@ -94,7 +116,11 @@ class Agreement:
     def possible(self) -> set[tuple[str, int]]:
         """The paths whose facts the encoding does not find contradictory."""
         encoding = self.encoding
-        paths = ((a.name, n, path) for a in encoding.ir.actions for n, path in enumerate(encoding.steps.paths(a, encoding.state)))
+        paths = (
+            (a.name, n, path)
+            for a in encoding.ir.actions
+            for n, path in enumerate(encoding.steps.paths(a, encoding.state))
+        )
         return {(action, number) for action, number, path in paths if not self._contradictory(path)}
 
     def _contradictory(self, path: Path) -> bool:
@@ -104,7 +130,9 @@ class Agreement:
         solver.add(*self.encoding.axioms, *path.facts)
         return bool(solver.check() == z3.unsat)
 
-    def structure(self, protocol: Protocol, state: State, after: list[State], chance: random.Random) -> Structure:
+    def structure(
+        self, protocol: Protocol, state: State, after: list[State], chance: random.Random
+    ) -> Structure:
         """A state as a structure, with the records of the states after it."""
         return Structure(protocol, state, interned(protocol, [state, *after]), chance)
 
@@ -115,21 +143,29 @@ class Agreement:
     def steps(self, protocol: Protocol, state: State, chance: random.Random) -> list[str]:
         """How the successors differ: each step of one side that the other lacks."""
         expected = steps(protocol, state)
-        after = [s for outcomes in expected.values() for s in outcomes.values() if isinstance(s, State)]
+        after = [
+            s for outcomes in expected.values() for s in outcomes.values() if isinstance(s, State)
+        ]
         structure = self.structure(protocol, state, after, chance)
         differences = self.axioms(structure)
         for name, outcomes in expected.items():
             found: dict[Arguments, set[State]] = {}
             for number, reader in enumerate(self.readers[name]):
                 for arguments, successor in reader.taken(structure, state):
-                    self.taken[name, number] += arguments in outcomes and outcomes[arguments] == successor
+                    self.taken[name, number] += (
+                        arguments in outcomes and outcomes[arguments] == successor
+                    )
                     found.setdefault(arguments, set()).add(successor)
             for arguments in {*found, *outcomes}:
                 outcome, successors = outcomes.get(arguments, ABSENT), found.get(arguments, set())
                 # Nothing is claimed where the scope ends, or of an expression without a value.
-                agreed = outcome in (LeavesScope, Undefined) or successors == ({outcome} if isinstance(outcome, State) else set())
+                agreed = outcome in (LeavesScope, Undefined) or successors == (
+                    {outcome} if isinstance(outcome, State) else set()
+                )
                 if not agreed:
-                    differences.append(f"{name}{arguments}\nbefore {state}\nCPython {outcome}\nformulas {successors}")
+                    differences.append(
+                        f"{name}{arguments}\nbefore {state}\nCPython {outcome}\nformulas {successors}"
+                    )
         return differences
 
     def first_states(self, protocol: Protocol, chance: random.Random) -> list[str]:
@@ -138,8 +174,14 @@ class Agreement:
         blank = State((), ())
         structure = self.structure(protocol, expected[0], [], chance)
         paths, _ = self.encoding.paths("init")
-        found = [state for path in paths for _, state in PathReader(self.encoding, path).taken(structure, blank)]
-        return [] if set(found) == set(expected) else [f"init\nCPython {expected}\nformulas {found}"]
+        found = [
+            state
+            for path in paths
+            for _, state in PathReader(self.encoding, path).taken(structure, blank)
+        ]
+        return (
+            [] if set(found) == set(expected) else [f"init\nCPython {expected}\nformulas {found}"]
+        )
 
     def properties(self, protocol: Protocol, state: State, chance: random.Random) -> list[str]:
         """The invariants and lemmas whose value differs, as an assumption, as a denial, or as a goal to refute."""
@@ -154,21 +196,31 @@ class Agreement:
             found = {
                 "true": bool(self._formula(prop, True)(structure, {})),
                 "not false": not self._formula(prop, False)(structure, {}),
-                "irrefutable": all(next(case.of(structure), None) is None for case in self._goal(prop)),
+                "irrefutable": all(
+                    next(case.of(structure), None) is None for case in self._goal(prop)
+                ),
             }
-            differences += [f"{prop.name} is {expected} in CPython; {how}: {value}\n{state}" for how, value in found.items() if value != expected]
+            differences += [
+                f"{prop.name} is {expected} in CPython; {how}: {value}\n{state}"
+                for how, value in found.items()
+                if value != expected
+            ]
         return differences
 
     def _formula(self, prop: ir.Property, truth: bool) -> Formula:
         if (prop.name, truth) not in self._properties:
-            self._properties[prop.name, truth] = Formula(self.encoding.formulas.holds(prop.body, Frame({}, self.encoding.state), truth, None))
+            self._properties[prop.name, truth] = Formula(
+                self.encoding.formulas.holds(prop.body, Frame({}, self.encoding.state), truth, None)
+            )
         return self._properties[prop.name, truth]
 
     def _goal(self, prop: ir.Property) -> list[Solutions]:
         """Each side of a disjunction has its own witnesses. Together, they would multiply."""
         if prop.name not in self._goals:
             ground = Ground(goal=True)
-            goal = self.encoding.formulas.holds(prop.body, Frame({}, self.encoding.state), False, ground)
+            goal = self.encoding.formulas.holds(
+                prop.body, Frame({}, self.encoding.state), False, ground
+            )
             cases = goal.children() if z3.is_or(goal) else [goal]
             self._goals[prop.name] = [Solutions([*ground.facts, case]) for case in cases]
         return self._goals[prop.name]
@@ -179,7 +231,10 @@ def walk(protocol: Protocol, length: int, chance: random.Random) -> list[State]:
     found = [chance.choice(protocol.initial_states())]
     taken = Counter[str]()
     while len(found) < length:
-        moves = {name: [s for s in o.values() if isinstance(s, State) and s != found[-1]] for name, o in steps(protocol, found[-1]).items()}
+        moves = {
+            name: [s for s in o.values() if isinstance(s, State) and s != found[-1]]
+            for name, o in steps(protocol, found[-1]).items()
+        }
         enabled = [name for name, after in moves.items() if after]
         if not enabled:
             found.append(chance.choice(protocol.initial_states()))
@@ -194,4 +249,6 @@ def disturbed(state: State, other: State, chance: random.Random) -> State:
     """A state with one variable's value taken from another."""
     values: Mapping[str, Any] = dict(state.items())
     name = chance.choice(list(values))
-    return State(tuple(values), tuple(getattr(other, n) if n == name else v for n, v in values.items()))
+    return State(
+        tuple(values), tuple(getattr(other, n) if n == name else v for n, v in values.items())
+    )

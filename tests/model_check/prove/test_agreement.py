@@ -44,24 +44,40 @@ class RaftUpsideDown(RaftProof):
 SMALL = {
     PaxosProof: (Scope(acceptor=3, ballot=2, value=2), Scope(acceptor=2, ballot=3, value=1)),
     PaxosUpsideDown: (Scope(acceptor=3, ballot=2, value=2),),
-    RaftProof: (Scope(node=2, term=1, index=1, value=1), Scope(node=2, term=2, index=2, value=1), Scope(node=3, term=2, index=2, value=2)),
-    RaftUpsideDown: (Scope(node=2, term=1, index=1, value=1), Scope(node=2, term=2, index=2, value=1)),
+    RaftProof: (
+        Scope(node=2, term=1, index=1, value=1),
+        Scope(node=2, term=2, index=2, value=1),
+        Scope(node=3, term=2, index=2, value=2),
+    ),
+    RaftUpsideDown: (
+        Scope(node=2, term=1, index=1, value=1),
+        Scope(node=2, term=2, index=2, value=1),
+    ),
 }
 # A property's quantifiers over three acceptors take seconds to read.
 TWO_ACCEPTORS = (Scope(acceptor=2, ballot=2, value=2), Scope(acceptor=2, ballot=3, value=1))
 AS_PROVED = (PaxosProof, RaftProof)
 # Where states drawn at random soon go along every path: a conflict in the logs takes two terms and one position.
-ROOMY = {p: Scope(node=2, term=2, index=1, value=1) if issubclass(p, RaftProof) else scopes[0] for p, scopes in SMALL.items()}
+ROOMY = {
+    p: Scope(node=2, term=2, index=1, value=1) if issubclass(p, RaftProof) else scopes[0]
+    for p, scopes in SMALL.items()
+}
 
 
 def sample(protocol: Protocol, size: int, chance: random.Random) -> list[State]:
     """Reachable states, random ones, and reachable ones of which one variable is random."""
     reached = walk(protocol, size, chance)
     drawn = [random_state(protocol, chance) for _ in range(size)]
-    return [*reached, *drawn, *(disturbed(s, random_state(protocol, chance), chance) for s in reached)]
+    return [
+        *reached,
+        *drawn,
+        *(disturbed(s, random_state(protocol, chance), chance) for s in reached),
+    ]
 
 
-def differences(agreement: Agreement, protocol: Protocol, size: int, chance: random.Random) -> list[str]:
+def differences(
+    agreement: Agreement, protocol: Protocol, size: int, chance: random.Random
+) -> list[str]:
     found = agreement.first_states(protocol, chance)
     for state in sample(protocol, size, chance):
         found += agreement.steps(protocol, state, chance)
@@ -69,7 +85,10 @@ def differences(agreement: Agreement, protocol: Protocol, size: int, chance: ran
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("protocol", [pytest.param(p, marks=[pytest.mark.long] if p is RaftUpsideDown else []) for p in SMALL])
+@pytest.mark.parametrize(
+    "protocol",
+    [pytest.param(p, marks=[pytest.mark.long] if p is RaftUpsideDown else []) for p in SMALL],
+)
 def test_steps(protocol):
     """Steps agree, and the comparison went along every path that the encoding holds possible."""
     agreement, chance = Agreement(protocol), random.Random(1)
@@ -84,7 +103,9 @@ def test_steps(protocol):
     assert untaken == set()
 
 
-@pytest.mark.parametrize("protocol", [pytest.param(p, marks=[] if p is PaxosProof else pytest.mark.long) for p in SMALL])
+@pytest.mark.parametrize(
+    "protocol", [pytest.param(p, marks=[] if p is PaxosProof else pytest.mark.long) for p in SMALL]
+)
 def test_steps_without_rules(protocol):
     """With each rule removed from both sides."""
     chance, scope = random.Random(2), SMALL[protocol][0]
@@ -94,7 +115,9 @@ def test_steps_without_rules(protocol):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("protocol", [pytest.param(p, marks=[] if p in AS_PROVED else pytest.mark.long) for p in SMALL])
+@pytest.mark.parametrize(
+    "protocol", [pytest.param(p, marks=[] if p in AS_PROVED else pytest.mark.long) for p in SMALL]
+)
 def test_properties(protocol):
     """Invariants and lemmas agree, and each was seen to be true, and false but for a few that random states hardly violate."""
     agreement, chance = Agreement(protocol), random.Random(3)
@@ -108,11 +131,22 @@ def test_properties(protocol):
 
 
 # Those of which it takes many states until they show; mistakes in long logs are among them.
-SELDOM = ("sequences of one length are equal", "both branches of an `if` may be taken", "records differ in all fields", "None equals anything")
+SELDOM = (
+    "sequences of one length are equal",
+    "both branches of an `if` may be taken",
+    "records differ in all fields",
+    "None equals anything",
+)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", [pytest.param(n, marks=[pytest.mark.long] if m.scope == LONG_LOGS or n in SELDOM else []) for n, m in MUTANTS.items()])
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param(n, marks=[pytest.mark.long] if m.scope == LONG_LOGS or n in SELDOM else [])
+        for n, m in MUTANTS.items()
+    ],
+)
 def test_mutants(name):
     """An encoding broken in one construct disagrees with CPython somewhere."""
     mutant = MUTANTS[name]
@@ -120,7 +154,10 @@ def test_mutants(name):
     with mutant.broken():
         agreement = Agreement(mutant.protocol)
         compare = getattr(agreement, mutant.shows)
-        states = [*walk(instance, 50, chance), *(random_state(instance, chance) for _ in range(400))]
+        states = [
+            *walk(instance, 50, chance),
+            *(random_state(instance, chance) for _ in range(400)),
+        ]
         assert any(compare(instance, state, chance) for state in states)
 
 
@@ -133,4 +170,8 @@ def test_steps_and_properties_long(protocol, seed):
     for scope in SMALL[protocol]:
         instance = protocol(scope)
         for state in sample(instance, 200, chance):
-            assert agreement.steps(instance, state, chance) + agreement.properties(instance, state, chance) == []
+            assert (
+                agreement.steps(instance, state, chance)
+                + agreement.properties(instance, state, chance)
+                == []
+            )

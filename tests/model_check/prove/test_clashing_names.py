@@ -88,15 +88,26 @@ OPEN = {
         "few_is_monotone#2",
     ),
     "two side conditions of one name": (
-        text("False", members="    side_conditions = (lambda: z3.Real('x') > 0, lambda: z3.BoolVal(True))"),
+        text(
+            "False",
+            members="    side_conditions = (lambda: z3.Real('x') > 0, lambda: z3.BoolVal(True))",
+        ),
         "<lambda>",
     ),
     "a side condition named like a mapping": (
-        ABSTRACT + text(good="True", before=ALWAYS.format("image"), members=MAPPING).partition("Count(Ordered): pass")[2],
+        ABSTRACT
+        + text(good="True", before=ALWAYS.format("image"), members=MAPPING).partition(
+            "Count(Ordered): pass"
+        )[2],
         "image",
     ),
     "a side condition named `defined`": (
-        text("c - 1 >= 0", "True", before=ALWAYS.format("defined"), members="    side_conditions = (defined,)"),
+        text(
+            "c - 1 >= 0",
+            "True",
+            before=ALWAYS.format("defined"),
+            members="    side_conditions = (defined,)",
+        ),
         "defined",
     ),
 }
@@ -150,6 +161,8 @@ def test_all_subsets_are_refused_with_their_place(quickly):
     with pytest.raises(SpecError, match=r"\.py:\d+:\d+: `subsets` has no unbounded form"):
         quickly(text("any(a in s for s in subsets(Node))"))
     abstract = ABSTRACT.replace("a: Node", "a: Set[Node]")
-    lower = text(before=ALWAYS.format("image"), members=MAPPING).partition("Count(Ordered): pass")[2]
+    lower = text(before=ALWAYS.format("image"), members=MAPPING).partition("Count(Ordered): pass")[
+        2
+    ]
     with pytest.raises(SpecError, match=r"\.py:\d+:\d+: the refinement of a protocol that chooses"):
         quickly(abstract + lower)

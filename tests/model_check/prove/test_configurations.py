@@ -115,7 +115,11 @@ def test_a_change_opens_just_its_obligations(load_spec, old, new, false):
         ('uses=("one_vote"', 'uses=("one_vot"', "names `one_vot`, which is not a lemma"),
         ('uses=("one_vote", "overlap")', 'uses="one_vote"', "is not a tuple of names"),
         ("filled((Node,),", "filled(Node,", "`Node` is not a tuple of sorts"),
-        ("    minutes: Switch", '    dropped_lemmas = ("all_noted",)\n    minutes: Switch', "only a lemma can be dropped"),
+        (
+            "    minutes: Switch",
+            '    dropped_lemmas = ("all_noted",)\n    minutes: Switch',
+            "only a lemma can be dropped",
+        ),
     ],
 )
 def test_a_mistake_is_refused(load_spec, old, new, message):
@@ -130,15 +134,22 @@ def test_a_dropped_lemma_is_not_assumed(load_spec):
 
 def test_the_prover_tries_the_named_lemmas_first_and_skips_untouched_ones(load_spec):
     prover = Prover(load_spec(POLL).Poll, frozenset(), Limits())
-    assert prover.discharge(Obligation("implied", "one_result")).support == (("one_vote", "overlap"),)
-    assert [q is UNTOUCHED for q in prover.encoding.queries(Obligation("seat", "one_vote"))] == [True]
+    assert prover.discharge(Obligation("implied", "one_result")).support == (
+        ("one_vote", "overlap"),
+    )
+    assert [q is UNTOUCHED for q in prover.encoding.queries(Obligation("seat", "one_vote"))] == [
+        True
+    ]
     assert not any(q is UNTOUCHED for q in prover.encoding.queries(Obligation("vote", "one_vote")))
 
 
 def test_what_is_switched_off_is_not_in_a_search(load_spec):
     poll = load_spec(POLL).Poll
     off, on = poll(Scope(node=2, minutes=0)), poll(Scope(node=2, minutes=1))
-    names = [{part.name for part in (*p.ir.variables, *p.ir.actions, *p.ir.properties)} for p in (off, on)]
+    names = [
+        {part.name for part in (*p.ir.variables, *p.ir.actions, *p.ir.properties)}
+        for p in (off, on)
+    ]
     assert names[1] - names[0] == {"noted", "note", "all_noted"}
     assert (off.scope, switches_off(off)[0].names, switches_off(on)) == (
         Scope(node=2),
@@ -147,5 +158,7 @@ def test_what_is_switched_off_is_not_in_a_search(load_spec):
     )
     for engine in ("interpreter", "native"):
         assert [check(p, engine=engine).distinct_states for p in (off, on)] == [4 * 3**2, 4 * 4**2]
-    with pytest.raises(ScopeError, match="`minutes` is a switch: write 1 for on or 0 for off, got 2"):
+    with pytest.raises(
+        ScopeError, match="`minutes` is a switch: write 1 for on or 0 for off, got 2"
+    ):
         poll(Scope(node=2, minutes=2))

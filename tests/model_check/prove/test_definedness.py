@@ -148,8 +148,16 @@ class Logs(Protocol):
 '''
 
 MUTANTS = {
-    "an entry beyond the end": ("i <= self.log[n].last and self.log[n][i] == v", "self.log[n][i] == v or i == 0", "see"),
-    "the condition comes too late": ("i <= self.log[n].last and self.log[n][i] == v", "self.log[n][i] == v and i <= self.log[n].last", "see"),
+    "an entry beyond the end": (
+        "i <= self.log[n].last and self.log[n][i] == v",
+        "self.log[n][i] == v or i == 0",
+        "see",
+    ),
+    "the condition comes too late": (
+        "i <= self.log[n].last and self.log[n][i] == v",
+        "self.log[n][i] == v and i <= self.log[n].last",
+        "see",
+    ),
     "an entry before the first": ("        require(i > 0)\n", "", "see"),
     "a search beyond the end": (
         "for i in self.log[n].indices() if i <= self.seen[n] and self.log[n][i] != v",
@@ -157,7 +165,11 @@ MUTANTS = {
         "find",
     ),
     "one less than none": ("        require(self.seen[n] > 0)\n", "", "step_back"),
-    "an entry before the first in a loop": ("if self.seen[n] > 0 and self.log[n][self.seen[n]] == v", "if self.log[n][self.seen[n]] == v", "forget"),
+    "an entry before the first in a loop": (
+        "if self.seen[n] > 0 and self.log[n][self.seen[n]] == v",
+        "if self.log[n][self.seen[n]] == v",
+        "forget",
+    ),
     "a field of None": ("self.mark is not None and self.mark.index", "self.mark.index", "follow"),
     "a piece that ends before it begins": ("        require(a <= b)\n", "", "send"),
     "a piece beyond the end": ("        require(b <= self.log[n].last)\n", "", "send"),
@@ -166,8 +178,16 @@ MUTANTS = {
     "a cut behind the piece": ("        require(i <= m.entries.last)\n", "", "replace"),
     "a cut behind the log": ("        require(i <= self.log[n].last)\n", "", "replace"),
     "a property of entries that are gone": (" if i <= after.log[n].last)", ")", "replace"),
-    "a property of entries never seen": (" for n in Node if self.seen[n] > 0)", " for n in Node)", IMPLICATION),
-    "no lemma to rest on": ("self.seen[n] <= self.log[n].last for n in Node", "self.seen[n] == self.seen[n] for n in Node", IMPLICATION),
+    "a property of entries never seen": (
+        " for n in Node if self.seen[n] > 0)",
+        " for n in Node)",
+        IMPLICATION,
+    ),
+    "no lemma to rest on": (
+        "self.seen[n] <= self.log[n].last for n in Node",
+        "self.seen[n] == self.seen[n] for n in Node",
+        IMPLICATION,
+    ),
 }
 """A guard left out, and the obligation that must notice it."""
 
@@ -177,7 +197,11 @@ Load = Callable[[str], ModuleType]
 def definedness(protocol: type[Protocol], *actions: str) -> list[Discharge]:
     """What becomes of the obligations that everything has a value."""
     prover = Prover(protocol, frozenset(), Limits(timeout=5.0))
-    return [prover.discharge(o) for o in obligations_of(protocol) if o.lemma == DEFINED and (not actions or o.action in actions)]
+    return [
+        prover.discharge(o)
+        for o in obligations_of(protocol)
+        if o.lemma == DEFINED and (not actions or o.action in actions)
+    ]
 
 
 def test_behind_its_guard_everything_has_a_value(load_spec: Load) -> None:
@@ -185,8 +209,21 @@ def test_behind_its_guard_everything_has_a_value(load_spec: Load) -> None:
     assert {d.result for d in found} == {"unsat"}
     by_action = {d.obligation.action: d for d in found}
     # `add` reads nothing, but its steps are those of an action property.
-    assert set(by_action) == {"add", "see", "find", "step_back", "forget", "follow", "send", "take", "replace", IMPLICATION}
-    assert any("seen_within_log" in support for support in by_action[IMPLICATION].support), "the property that reads what is seen needs a lemma"
+    assert set(by_action) == {
+        "add",
+        "see",
+        "find",
+        "step_back",
+        "forget",
+        "follow",
+        "send",
+        "take",
+        "replace",
+        IMPLICATION,
+    }
+    assert any("seen_within_log" in support for support in by_action[IMPLICATION].support), (
+        "the property that reads what is seen needs a lemma"
+    )
     assert by_action["step_back"].support[0] == (), "the guard alone"
 
 
@@ -208,14 +245,20 @@ def test_without_its_guard_it_may_have_none(name: str, load_spec: Load) -> None:
 def test_the_shipped_proofs_show_it_of_each_action_that_reads(protocol: type[Protocol]) -> None:
     actions = [o.action for o in obligations_of(protocol) if o.lemma == DEFINED]
     assert IMPLICATION in actions
-    assert {"PaxosProof": {"phase_1b", "phase_2a", "phase_2b"}, "RaftProof": {a.name for a in RaftProof.ir.actions}}[protocol.__name__] <= set(actions)
+    assert {
+        "PaxosProof": {"phase_1b", "phase_2a", "phase_2b"},
+        "RaftProof": {a.name for a in RaftProof.ir.actions},
+    }[protocol.__name__] <= set(actions)
 
 
 def test_the_command_names_what_has_no_value(tmp_path, capsys, monkeypatch) -> None:
     monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
     path, (old, new, _) = tmp_path / "logs.py", MUTANTS["one less than none"]
     path.write_text(SPEC.replace(old, new))
-    assert run(["prove", f"{path}:Logs", "--lemma", DEFINED, "--action", "step_back", "--jobs", "1"]) == 3
+    assert (
+        run(["prove", f"{path}:Logs", "--lemma", DEFINED, "--action", "step_back", "--jobs", "1"])
+        == 3
+    )
     out = " ".join(capsys.readouterr().out.split())
     assert "open: step_back evaluates an undefined expression; add a guard or a lemma" in out
     assert "This step evaluates an undefined expression:" in out
@@ -226,4 +269,6 @@ def test_a_lemma_of_that_name_is_refused(tmp_path, capsys) -> None:
     path = tmp_path / "logs.py"
     path.write_text(SPEC.replace("def seen_within_log", f"def {DEFINED}"))
     assert run(["prove", f"{path}:Logs"]) == 2
-    assert "the name `defined` is reserved in proofs; rename this method" in " ".join(capsys.readouterr().err.split())
+    assert "the name `defined` is reserved in proofs; rename this method" in " ".join(
+        capsys.readouterr().err.split()
+    )

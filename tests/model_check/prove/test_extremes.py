@@ -67,7 +67,9 @@ COUNTS = (
 
 
 def text(body, good="True", *, parameters="a: Node", order=ORDERS[0], node="Ordered", name="P"):
-    return SPEC.format(body=body, good=good, parameters=parameters, order=order, node=node, name=name)
+    return SPEC.format(
+        body=body, good=good, parameters=parameters, order=order, node=node, name=name
+    )
 
 
 def differences(protocol, states=8):
@@ -122,7 +124,11 @@ def test_the_comparison_finds_a_planted_mistake(load_spec, monkeypatch, name, mi
 @pytest.mark.parametrize(
     ("body", "good", "parameters"),
     [
-        ("self.at[a] = c; self.x = max(self.at[n] for n in Node)", "all(self.at[n] <= self.x for n in Node)", "a: Node, c: Count"),
+        (
+            "self.at[a] = c; self.x = max(self.at[n] for n in Node)",
+            "all(self.at[n] <= self.x for n in Node)",
+            "a: Node, c: Count",
+        ),
         ("self.token = previous_in_ring(next_in_ring(self.token))", "self.token == 0", "a: Node"),
         ("require(self.token not in s); self.up = s", "self.token not in self.up", "s: Set[Node]"),
     ],
@@ -134,10 +140,27 @@ def test_a_true_claim_is_proved(quickly, body, good, parameters):
 @pytest.mark.parametrize(
     ("body", "good", "parameters"),
     [
-        ("self.at[a] = c; self.x = min(self.at[n] for n in Node)", "all(self.at[n] <= self.x for n in Node)", "a: Node, c: Count"),
-        ("self.token = next_in_ring(a); self.up = Set({a})", "all(n < self.token for n in self.up)", "a: Node"),
-        ("self.token = previous_in_ring(a); self.up = Set({a})", "all(n > self.token for n in self.up)", "a: Node"),
-        pytest.param(f"self.x = max({WRAP} for n in Node); self.up = Set({{a}})", "self.up == Set() or self.x > 0", "a: Node", marks=pytest.mark.long),
+        (
+            "self.at[a] = c; self.x = min(self.at[n] for n in Node)",
+            "all(self.at[n] <= self.x for n in Node)",
+            "a: Node, c: Count",
+        ),
+        (
+            "self.token = next_in_ring(a); self.up = Set({a})",
+            "all(n < self.token for n in self.up)",
+            "a: Node",
+        ),
+        (
+            "self.token = previous_in_ring(a); self.up = Set({a})",
+            "all(n > self.token for n in self.up)",
+            "a: Node",
+        ),
+        pytest.param(
+            f"self.x = max({WRAP} for n in Node); self.up = Set({{a}})",
+            "self.up == Set() or self.x > 0",
+            "a: Node",
+            marks=pytest.mark.long,
+        ),
         ("self.up = s - t", "self.up == Set()", "s: Set[Node], t: Set[Node]"),
         ("self.up = s", "self.up == Set() or self.up == Set(Node)", "s: Set[Node]"),
     ],
@@ -147,7 +170,9 @@ def test_the_solver_itself_refuses_a_false_claim(quickly, body, good, parameters
     assert (result.verdict, [found.lemma for found in result.open]) == ("violated", ["good"])
 
 
-@pytest.mark.parametrize("value", ["max(self.at[n] for n in self.up)", "max(self.at[n] - 1 for n in Node)"])
+@pytest.mark.parametrize(
+    "value", ["max(self.at[n] for n in self.up)", "max(self.at[n] - 1 for n in Node)"]
+)
 def test_an_extreme_without_a_value_stays_open(quickly, value):
     result = quickly(text(f"self.x = {value}"))
     assert (result.verdict, [found.lemma for found in result.open]) == ("not_proved", ["defined"])
@@ -166,8 +191,14 @@ def test_an_abstract_step_may_take_an_extreme(quickly, abstract, verdict):
     ("body", "what"),
     [
         ("require(max(1 for n in Node) > 0)", "`min` or `max` of plain numbers"),
-        ("self.at = Map({n: self.at[next_in_ring(n)] for n in Node})", "a value that must be named for each Node"),
-        ("for n in Node: self.at[n] = max(c for c in Count if c <= self.at[n])", "a value that must be named for each `n`"),
+        (
+            "self.at = Map({n: self.at[next_in_ring(n)] for n in Node})",
+            "a value that must be named for each Node",
+        ),
+        (
+            "for n in Node: self.at[n] = max(c for c in Count if c <= self.at[n])",
+            "a value that must be named for each `n`",
+        ),
     ],
 )
 def test_what_has_no_unbounded_form_is_refused(quickly, body, what):

@@ -103,7 +103,12 @@ def unproved(protocol: type[Protocol]) -> set[str]:
     """The lemmas that the formulas alone leave open, without the help of small clusters."""
     check_provable(protocol)
     prover = Prover(protocol, frozenset(), Limits())
-    return {o.lemma for o in obligations_of(protocol) for q in prover.encoding.queries(o) if prover.check(q, prover.everything(o), 0.2) != z3.unsat}
+    return {
+        o.lemma
+        for o in obligations_of(protocol)
+        for q in prover.encoding.queries(o)
+        if prover.check(q, prover.everything(o), 0.2) != z3.unsat
+    }
 
 
 VIOLATED = {
@@ -114,8 +119,13 @@ VIOLATED = {
 }
 UNDEFINED = {
     "a window in a loop": spec(f"for n in Node:\n    self.inbox[n] = {SEND}"),
-    "below 0, in a quantifier": spec("self.bad = True", "all(x == 0 for x in Term) or any(self.y - 1 == x for x in Term)"),
-    "no entry, in a quantifier": spec("self.bad = True", "all(x == 0 for x in Term) or any(max(self.log[self.log.last], Term(0)) == x for x in Term)"),
+    "below 0, in a quantifier": spec(
+        "self.bad = True", "all(x == 0 for x in Term) or any(self.y - 1 == x for x in Term)"
+    ),
+    "no entry, in a quantifier": spec(
+        "self.bad = True",
+        "all(x == 0 for x in Term) or any(max(self.log[self.log.last], Term(0)) == x for x in Term)",
+    ),
     "before super()": spec("require(t > 0)") + EXTENSION,
 }
 
@@ -123,7 +133,9 @@ UNDEFINED = {
 @pytest.mark.parametrize("case", VIOLATED)
 def test_a_false_invariant(load_spec: Load, case: str) -> None:
     protocol = load_spec(spec(VIOLATED[case])).P
-    assert check(protocol(), engine="interpreter").verdict == bmc(protocol(), 1).verdict == "violated"
+    assert (
+        check(protocol(), engine="interpreter").verdict == bmc(protocol(), 1).verdict == "violated"
+    )
     assert unproved(protocol) == {"good"}
 
 
@@ -140,10 +152,16 @@ def test_an_expression_without_a_value(load_spec: Load, case: str) -> None:
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        (spec("self.bad = True").replace("def go", "def implied"), "the name `implied` is reserved in proofs"),
+        (
+            spec("self.bad = True").replace("def go", "def implied"),
+            "the name `implied` is reserved in proofs",
+        ),
         (spec("self.bad = {self.log} != Set()"), "within a set has no unbounded form"),
         (spec("old = self.seen if a == b else self.seen"), "`self.seen` is a whole map"),
-        (spec("self.old = self.seen") + "    old: Option[Map[Node, Set[Node]]]\n", "`self.seen` is a whole map"),
+        (
+            spec("self.old = self.seen") + "    old: Option[Map[Node, Set[Node]]]\n",
+            "`self.seen` is a whole map",
+        ),
     ],
     ids=["implied", "set of logs", "map in a branch", "map in an Option"],
 )
@@ -152,9 +170,17 @@ def test_refused(load_spec: Load, text: str, message: str) -> None:
         unproved(load_spec(text).P)
 
 
-@pytest.mark.parametrize(("guard", "chosen", "expected"), [("True", "p == a", set()), ("any(n != a for n in Node)", "True", {"image"})])
-def test_the_choices_and_guards_of_an_abstract_init(load_spec: Load, guard: str, chosen: str, expected: set[str]) -> None:
-    assert unproved(load_spec(HEAD + REFINEMENT.replace("GUARD", guard).replace("CHOSEN", chosen)).P) == expected
+@pytest.mark.parametrize(
+    ("guard", "chosen", "expected"),
+    [("True", "p == a", set()), ("any(n != a for n in Node)", "True", {"image"})],
+)
+def test_the_choices_and_guards_of_an_abstract_init(
+    load_spec: Load, guard: str, chosen: str, expected: set[str]
+) -> None:
+    assert (
+        unproved(load_spec(HEAD + REFINEMENT.replace("GUARD", guard).replace("CHOSEN", chosen)).P)
+        == expected
+    )
 
 
 def test_induction_does_not_rest_on_an_untested_action_property(load_spec: Load) -> None:

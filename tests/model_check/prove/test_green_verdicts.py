@@ -90,7 +90,11 @@ def spec(body, good=AWAY, *, start="True", kind="@invariant", name="P"):
 
 
 def refining(body, abstract):
-    return spec(abstract, "True", name="Abstract").replace(", a: Node", "") + spec(body, "True") + MAPPING
+    return (
+        spec(abstract, "True", name="Abstract").replace(", a: Node", "")
+        + spec(body, "True")
+        + MAPPING
+    )
 
 
 FALSE_CLAIMS = {
@@ -202,7 +206,9 @@ def test_an_abstract_step_without_a_value_matches_nothing(load):
     assert z3.sat in [encoded.check(query, (), 1) for query in encoded.encoding.queries(step)]
 
 
-@pytest.mark.parametrize("text", [spec("self.x -= 1", "True"), spec("pass", "not self.moved or self.x - 1 >= 0")])
+@pytest.mark.parametrize(
+    "text", [spec("self.x -= 1", "True"), spec("pass", "not self.moved or self.x - 1 >= 0")]
+)
 def test_one_lemma_needs_values(load, prove, monkeypatch, text):
     protocol = load(text)
     assert [each.obligation.lemma for each in prove(protocol, "good").open] == ["defined"]
@@ -242,7 +248,9 @@ def test_no_safety_property(load, prove, kind):
 
 
 def test_no_step_checks_no_action_property(load):
-    text = spec("pass", "False", kind="@action_property").replace("good(self", "good(self, after: P")
+    text = spec("pass", "False", kind="@action_property").replace(
+        "good(self", "good(self, after: P"
+    )
     found = bmc(load(text)(), 0)
     assert (found.verdict, found.not_checked) == ("inconclusive", ("good",))
 
@@ -369,7 +377,9 @@ def test_every_translation_refuses_an_unknown_kind(load, translate, kind):
     (go,) = protocol.ir.actions
     (store,), (node,) = go.body, go.parameters
     body = {
-        NewExpression: ir.Require(condition=NewExpression(type=store.value.type, operand=store.value)),
+        NewExpression: ir.Require(
+            condition=NewExpression(type=store.value.type, operand=store.value)
+        ),
         NewStatement: NewStatement(),
         NewDomain: ir.ForEach(binder=ir.Binder("n", node.type, NewDomain(node.type)), body=()),
     }

@@ -58,13 +58,24 @@ def open_actions(protocol: type[Protocol]) -> list[str]:
         ("x == y", "self.linked[p, p] = True; self.linked[n, p] = True", ["link_all"]),
     ],
 )
-def test_exactly_the_true_invariants_are_proved(load_spec: Callable[[str], ModuleType], guard: str, body: str, expected: list[str]) -> None:
+def test_exactly_the_true_invariants_are_proved(
+    load_spec: Callable[[str], ModuleType], guard: str, body: str, expected: list[str]
+) -> None:
     links = load_spec(LINKS.replace("GUARD", guard).replace("BODY", body)).Links
     assert check(links(), engine="interpreter").verdict == ("violated" if expected else "holds")
     assert open_actions(links) == expected
 
 
-def test_two_iterations_that_change_one_entry_are_refused(load_spec: Callable[[str], ModuleType]) -> None:
-    links = load_spec(LINKS.replace("GUARD", "True").replace("BODY", "self.via[n, p] |= {n}; self.via[p, n] |= {n}")).Links
-    with pytest.raises(SpecError, match="changes `via`, but not with `p` at one position of the key, has no unbounded form"):
+def test_two_iterations_that_change_one_entry_are_refused(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
+    links = load_spec(
+        LINKS.replace("GUARD", "True").replace(
+            "BODY", "self.via[n, p] |= {n}; self.via[p, n] |= {n}"
+        )
+    ).Links
+    with pytest.raises(
+        SpecError,
+        match="changes `via`, but not with `p` at one position of the key, has no unbounded form",
+    ):
         open_actions(links)

@@ -49,7 +49,9 @@ def test_steps_agree_where_names_and_keys_collide(count: int, tmp_path: Path) ->
     assert sum(compare_steps(random.Random(seed), tmp_path) for seed in range(count)) > count / 3
 
 
-def test_a_part_whose_value_is_taken_for_granted_is_caught(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_part_whose_value_is_taken_for_granted_is_caught(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """A prover that asks only whether the left side of a comparison has a value proves specs that are in error."""
     honest = Definedness.undefined
 
@@ -57,5 +59,7 @@ def test_a_part_whose_value_is_taken_for_granted_is_caught(tmp_path: Path, monke
         return honest(self, expr.left if isinstance(expr, ir.Compare) else expr, *rest)  # type: ignore[arg-type]  # as given
 
     monkeypatch.setattr(Definedness, "undefined", left_only)
-    with pytest.raises(AssertionError, match="the prover claims .*'defined'.* CPython finds it false"):
+    with pytest.raises(
+        AssertionError, match="the prover claims .*'defined'.* CPython finds it false"
+    ):
         compared(range(COUNT), tmp_path)

@@ -105,10 +105,15 @@ class Members(Protocol):
 '''
 
 
-def test_a_majority_of_a_set_in_the_state_is_refused(load_spec: Callable[[str], ModuleType]) -> None:
+def test_a_majority_of_a_set_in_the_state_is_refused(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
     members = load_spec(MEMBERS).Members
     assert check(members(), engine="interpreter").verdict == "holds"
-    with pytest.raises(SpecError, match=r":31:16: `is_majority`, of a set that the state holds, has no unbounded form; see docs/prove-a-spec.md"):
+    with pytest.raises(
+        SpecError,
+        match=r":31:16: `is_majority`, of a set that the state holds, has no unbounded form; see docs/prove-a-spec.md",
+    ):
         Prover(members, frozenset(), Limits())
 
 
@@ -116,7 +121,10 @@ def test_a_map_whose_entries_need_names_is_refused(load_spec: Callable[[str], Mo
     copies = load_spec(SPEC).Copies
     assert check(copies(), engine="interpreter").verdict == "violated"
     prover = Prover(copies, frozenset(), Limits())
-    with pytest.raises(SpecError, match=r":48:18: a value that must be named for each Node has no unbounded form; see docs/prove-a-spec.md"):
+    with pytest.raises(
+        SpecError,
+        match=r":48:18: a value that must be named for each Node has no unbounded form; see docs/prove-a-spec.md",
+    ):
         [prover.discharge(obligation) for obligation in obligations_of(copies)]
 
 
@@ -130,7 +138,12 @@ def test_a_map_whose_entries_need_names_is_refused(load_spec: Callable[[str], Mo
 )
 def test_counting_is_refused(load_spec: Callable[[str], ModuleType], text: str, what: str) -> None:
     """By name, before a proof begins; the engines with a scope have it."""
-    members = load_spec(MEMBERS.replace("return is_majority(self.members, self.members)", f"return {text}")).Members
+    members = load_spec(
+        MEMBERS.replace("return is_majority(self.members, self.members)", f"return {text}")
+    ).Members
     assert check(members(), engine="interpreter").verdict == "holds"
-    with pytest.raises(SpecError, match=rf":31:\d+: {what} has no unbounded form; `ionian bmc` and `ionian check` have one, at a scope"):
+    with pytest.raises(
+        SpecError,
+        match=rf":31:\d+: {what} has no unbounded form; `ionian bmc` and `ionian check` have one, at a scope",
+    ):
         check_provable(members)

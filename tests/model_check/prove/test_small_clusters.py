@@ -46,7 +46,9 @@ class Flag(Protocol):
 """
 
 
-@pytest.mark.parametrize("high", ["self.term == Term(4)", "self.term == Term(self.f)", "int(self.term) > self.f"])
+@pytest.mark.parametrize(
+    "high", ["self.term == Term(4)", "self.term == Term(self.f)", "int(self.term) > self.f"]
+)
 def test_a_witness_does_not_hide_a_counterexample(load_spec, high):
     prover = Prover(load_spec(SPEC.format(high=high)).Rising, frozenset(), Limits())
     assert prover.discharge(Obligation("rise", "stays")).counterexample is not None

@@ -150,9 +150,18 @@ LEFT_OPEN = {
     "with": ("with open('x'): pass", "`with open('x')` has no model"),
     "an import": ("import os", "`import os` has no model"),
     "a loop with an effect": ("for x in self.items: self.count += x", "a loop without a bound"),
-    "a lazy function in a loop": ("for d in (item for _ in self.items): item += d", "a computed iterator"),
-    "a list that changes in reverse": ("r = reversed(self.items)\nself.items.append(1)\nlist(r)", "while `reversed` reads"),
-    "identity of tuples": (WRONG_LATER.format("(item,) is (self.count,)"), "`is` between equal records"),
+    "a lazy function in a loop": (
+        "for d in (item for _ in self.items): item += d",
+        "a computed iterator",
+    ),
+    "a list that changes in reverse": (
+        "r = reversed(self.items)\nself.items.append(1)\nlist(r)",
+        "while `reversed` reads",
+    ),
+    "identity of tuples": (
+        WRONG_LATER.format("(item,) is (self.count,)"),
+        "`is` between equal records",
+    ),
     "recursion": ("self.add(item)", "recurses without a bound"),
     "another type": ("self.count = True", "Tally.count may hold a value outside its shape"),
 }
@@ -263,7 +272,9 @@ def test_a_query_that_takes_too_long_is_inconclusive(prove):
         now.run.claim("Two share a hole.", any_of(*[a == b for a, b in combinations(holes, 2)]))
 
     proof = prove(partial(subject, pigeons), Settings(timeout=0.05))
-    assert {(doubt.advice, doubt.is_open_claim) for doubt in proof.doubts} == {("raise --timeout", True)}
+    assert {(doubt.advice, doubt.is_open_claim) for doubt in proof.doubts} == {
+        ("raise --timeout", True)
+    }
 
 
 def test_too_many_paths_are_inconclusive(prove, monkeypatch):

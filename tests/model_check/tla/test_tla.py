@@ -59,7 +59,9 @@ def test_every_export_parses(name):
 
 
 # The parser takes seconds for a long module.
-@pytest.mark.parametrize("name", [pytest.param(n, marks=pytest.mark.long if n in LENGTHY else ()) for n in SHIPPED])
+@pytest.mark.parametrize(
+    "name", [pytest.param(n, marks=pytest.mark.long if n in LENGTHY else ()) for n in SHIPPED]
+)
 def test_every_export_without_a_rule_parses(name):
     cls = find_protocol(name)
     for rule, _ in cls.ir.rules:
@@ -85,7 +87,9 @@ def agrees(entry: Entry, engine: str) -> None:
 
 def agrees_on_steps(entry: Entry, engine: str) -> None:
     """Our explorer, too, finds that each step is one of the abstract protocol or none; or as short a way to one that is not."""
-    found = refine(entry.protocol(), find_protocol(entry.refines), engine=engine, symmetry=entry.symmetry)
+    found = refine(
+        entry.protocol(), find_protocol(entry.refines), engine=engine, symmetry=entry.symmetry
+    )
     assert found.verdict == entry.verdict
     if found.trace is not None:
         assert (found.mapping, len(found.trace.steps)) == (entry.property, entry.steps)
@@ -95,18 +99,33 @@ def agrees_on_steps(entry: Entry, engine: str) -> None:
 
 def agrees_on_properties(entry: Entry, engine: str) -> None:
     """Our explorer finds the verdict that TLC found, a counterexample as long, also of the very property that TLC names, and its counts."""
-    search = partial(check, entry.protocol(), engine=engine, symmetry=entry.symmetry, constraints=entry.constraints, unfair=tuple(entry.unfair))
+    search = partial(
+        check,
+        entry.protocol(),
+        engine=engine,
+        symmetry=entry.symmetry,
+        constraints=entry.constraints,
+        unfair=tuple(entry.unfair),
+    )
     result = search()
     assert result.verdict == entry.verdict
     if entry.verdict == "violated":
-        named = result if result.property == entry.property else search(properties=(entry.property,))
+        named = (
+            result if result.property == entry.property else search(properties=(entry.property,))
+        )
         assert named.property == entry.property
         if entry.steps is not None:
             assert [steps(result), steps(named)] == [entry.steps, entry.steps]
     if entry.distinct_states is not None:
         # TLC counts without properties, but ignores the same history as with them.
-        options = Options(symmetry=entry.symmetry, constraints=tuple(entry.constraints), properties=())
-        whole = result if entry.verdict == "holds" else explorer_of(engine)(without_history(entry.protocol(), result.ignored), options)
+        options = Options(
+            symmetry=entry.symmetry, constraints=tuple(entry.constraints), properties=()
+        )
+        whole = (
+            result
+            if entry.verdict == "holds"
+            else explorer_of(engine)(without_history(entry.protocol(), result.ignored), options)
+        )
         assert (whole.distinct_states, whole.depth) == (entry.distinct_states, entry.depth)
 
 
@@ -122,7 +141,15 @@ def test_verdicts_and_counts_are_those_of_tlc(entry):
 
 
 @pytest.mark.parametrize(
-    "otherwise", [{"verdict": "holds"}, {"property": "validity"}, {"steps": 11}, {"distinct_states": 168}, {"depth": 11}], ids=lambda o: next(iter(o))
+    "otherwise",
+    [
+        {"verdict": "holds"},
+        {"property": "validity"},
+        {"steps": 11},
+        {"distinct_states": 168},
+        {"depth": 11},
+    ],
+    ids=lambda o: next(iter(o)),
 )
 def test_a_difference_is_noticed(otherwise):
     (entry,) = [e for e in entries() if e.name == "paxos 2-2-2 without report-the-highest-vote"]
@@ -130,9 +157,15 @@ def test_a_difference_is_noticed(otherwise):
         agrees(replace(entry, **otherwise), "interpreter")
 
 
-@pytest.mark.parametrize("otherwise", [{"verdict": "holds"}, {"property": "agreement"}, {"steps": 6}], ids=lambda o: next(iter(o)))
+@pytest.mark.parametrize(
+    "otherwise",
+    [{"verdict": "holds"}, {"property": "agreement"}, {"steps": 6}],
+    ids=lambda o: next(iter(o)),
+)
 def test_a_difference_in_steps_is_noticed(otherwise):
-    (entry,) = [e for e in entries() if e.name == "paxos 2-2-2 without keep-the-promise refines voting"]
+    (entry,) = [
+        e for e in entries() if e.name == "paxos 2-2-2 without keep-the-promise refines voting"
+    ]
     with pytest.raises(AssertionError):
         agrees(replace(entry, **otherwise), "interpreter")
 
@@ -155,12 +188,16 @@ def rules_in_force(protocol):
 def test_tlc_has_judged_every_rule(name):
     """At one scope at least, and the whole protocol at two; each of its refinement mappings, too."""
     judged = [e for e in entries() if e.spec == name]
-    assert {e.mapping() for e in judged if e.refines and not e.without} == set(find_protocol(name).ir.refinements)
+    assert {e.mapping() for e in judged if e.refines and not e.without} == set(
+        find_protocol(name).ir.refinements
+    )
     assert {rule for e in judged for rule in e.without} == rules_in_force(find_protocol(name)())
     assert len([e for e in judged if not e.without]) >= 2
 
 
-@pytest.mark.skipif(JAR not in os.environ, reason=f"set {JAR} to the path of tla2tools.jar to run TLC itself")
+@pytest.mark.skipif(
+    JAR not in os.environ, reason=f"set {JAR} to the path of tla2tools.jar to run TLC itself"
+)
 @pytest.mark.parametrize("entry", QUICK_ENTRIES, ids=lambda e: e.name)
 def test_tlc_itself(entry):
     assert replace(entry, **asdict(ask(entry))) == entry
@@ -223,7 +260,10 @@ def test_leaving_the_scope_disables():
 
 def test_only_alike_elements_are_permuted():
     scope = Scope(acceptor=3, ballot=1, value=2)
-    assert "Symmetry == Permutations(Acceptor) \\cup Permutations(Value)" in export(Paxos(scope), symmetry=True)[0]
+    assert (
+        "Symmetry == Permutations(Acceptor) \\cup Permutations(Value)"
+        in export(Paxos(scope), symmetry=True)[0]
+    )
     told_apart = Paxos(scope, quorums={"acceptor": explicit((1, 2), (1, 3))})
     module, configuration = export(told_apart, symmetry=True)
     assert "Symmetry == Permutations(Value)" in module
@@ -275,20 +315,31 @@ class P(Protocol):
 
 
 def test_a_loop_may_set_several_entries_in_one_pass(load_spec):
-    assert "IF n_1 = n THEN FALSE ELSE IF n_1 = m THEN TRUE ELSE a[n, n_1]]" in export(load_spec(LOOP).P(Scope(node=2)))[0]
+    assert (
+        "IF n_1 = n THEN FALSE ELSE IF n_1 = m THEN TRUE ELSE a[n, n_1]]"
+        in export(load_spec(LOOP).P(Scope(node=2)))[0]
+    )
 
 
-@pytest.mark.parametrize(("name", "word"), [("go", "CHOOSE"), ("go", "Append"), ("go", "WF_go"), ("hop", "IN"), ("hop", "SF_hop")])
+@pytest.mark.parametrize(
+    ("name", "word"),
+    [("go", "CHOOSE"), ("go", "Append"), ("go", "WF_go"), ("hop", "IN"), ("hop", "SF_hop")],
+)
 def test_a_word_of_tla_is_refused(load_spec, name, word):
     """An action by any of its names, a field by a keyword."""
-    with pytest.raises(SpecError, match=rf"export to TLA\+: `{word}` is a word of TLA\+; rename it in the spec"):
+    with pytest.raises(
+        SpecError, match=rf"export to TLA\+: `{word}` is a word of TLA\+; rename it in the spec"
+    ):
         export(load_spec(WORDS.replace(name, word)).P())
 
 
 def test_letters_are_those_of_tla(load_spec):
     """An action or a field in others is refused; a parameter, which nobody looks up, is spelt in them."""
     for name in ("go", "hop"):
-        with pytest.raises(SpecError, match=r"export to TLA\+: `né` has a letter that TLA\+ does not allow; rename it"):
+        with pytest.raises(
+            SpecError,
+            match=r"export to TLA\+: `né` has a letter that TLA\+ does not allow; rename it",
+        ):
             export(load_spec(re.sub(rf"\b{name}\b", "né", WORDS)).P())
     assert "\ngo(n_e) ==" in export(load_spec(re.sub(r"\bn\b", "née", WORDS)).P())[0]
 
@@ -313,7 +364,19 @@ def test_without_sorts_there_are_no_constants():
 
 
 def test_command_writes_module_and_configuration(tmp_path: Path):
-    done = CliRunner().invoke(export_command, ["tla", "paxos", "-o", str(tmp_path / "out"), "--acceptors", "2", "--without", "keep the promise"])
+    done = CliRunner().invoke(
+        export_command,
+        [
+            "tla",
+            "paxos",
+            "-o",
+            str(tmp_path / "out"),
+            "--acceptors",
+            "2",
+            "--without",
+            "keep the promise",
+        ],
+    )
     assert done.exit_code == 0, done.output
     assert "MODULE Paxos" in (tmp_path / "out" / "Paxos.tla").read_text()
     assert "Acceptor = {a1, a2}" in (tmp_path / "out" / "Paxos.cfg").read_text()
@@ -326,7 +389,9 @@ def test_the_command_writes_what_is_refined(tmp_path: Path, capsys: pytest.Captu
         "To check Paxos with TLC:",
         f"  cd {tmp_path}; java -cp /path/to/tla2tools.jar tlc2.TLC -config Paxos.cfg Paxos",
     ]
-    module, configuration, abstract = ((tmp_path / name).read_text() for name in ("Paxos.tla", "Paxos.cfg", "Voting.tla"))
+    module, configuration, abstract = (
+        (tmp_path / name).read_text() for name in ("Paxos.tla", "Paxos.cfg", "Voting.tla")
+    )
     assert "Abstract == INSTANCE Voting WITH\n    votes <- {[acceptor |-> m.acceptor, " in module
     assert "RefinesVoting == Abstract!Spec\n" in module
     assert "PROPERTY RefinesVoting\n" in configuration
@@ -363,7 +428,20 @@ class Consensus(Protocol):
 
 def test_two_modules_of_one_name_are_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]):
     (tmp_path / "one_name.py").write_text(ONE_NAME)
-    assert run(["export", "tla", f"{tmp_path / 'one_name.py'}:Consensus", "--refines", "consensus", "-o", str(tmp_path / "out")]) == 2
+    assert (
+        run(
+            [
+                "export",
+                "tla",
+                f"{tmp_path / 'one_name.py'}:Consensus",
+                "--refines",
+                "consensus",
+                "-o",
+                str(tmp_path / "out"),
+            ]
+        )
+        == 2
+    )
     assert "both specs are called Consensus, and TLA+ needs two names" in capsys.readouterr().err
     assert not (tmp_path / "out").exists()
 
@@ -381,7 +459,9 @@ def test_a_loop_may_set_the_diagonal_of_a_map(load_spec):
 
 
 def test_an_action_property_may_begin_with_a_member(load_spec):
-    text = WORDS.replace("last: ", "flag: bool\n    last: ").replace("self.last = None", "self.last = None\n        self.flag = True")
+    text = WORDS.replace("last: ", "flag: bool\n    last: ").replace(
+        "self.last = None", "self.last = None\n        self.flag = True"
+    )
     text += "    @action_property\n    def p(self, after: 'P') -> bool:\n        return self.flag in {after.flag}\n"
     assert "p == [][(flag \\in {flag'})]_vars" in export(load_spec(text).P())[0]
 

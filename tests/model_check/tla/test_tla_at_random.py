@@ -39,15 +39,21 @@ DEPTH = 6
 UNNOTICED = ("no element before", "no window", "+ 1")
 """Parts of messages about expressions without a value that TLC may not notice (docs/for-tla-users.md)."""
 
-pytestmark = pytest.mark.skipif(JAR not in os.environ, reason=f"set {JAR} to the path of tla2tools.jar to run TLC")
+pytestmark = pytest.mark.skipif(
+    JAR not in os.environ, reason=f"set {JAR} to the path of tla2tools.jar to run TLC"
+)
 
 
-def protocols(loose: bool, folder: Path, kind: type[Generator] = Generator) -> Iterator[tuple[Protocol, Outcome | str]]:
+def protocols(
+    loose: bool, folder: Path, kind: type[Generator] = Generator
+) -> Iterator[tuple[Protocol, Outcome | str]]:
     """Random protocols, each with what CPython finds: figures, or the message of an error that TLC should notice."""
     for seed in range(1_000):
         try:
             cls = load(kind(random.Random(seed), loose).protocol(), folder).P
-            protocol = at_scope(cls, random.Random(seed), dict.fromkeys(("node", "item", "term", "index"), 2))
+            protocol = at_scope(
+                cls, random.Random(seed), dict.fromkeys(("node", "item", "term", "index"), 2)
+            )
         except SpecError:
             continue
         try:
@@ -57,7 +63,12 @@ def protocols(loose: bool, folder: Path, kind: type[Generator] = Generator) -> I
                 yield protocol, str(error)
             continue
         # `[][P]_vars` ignores steps that change nothing, so a violation may be none for TLC.
-        if not loose and found.depth < DEPTH and found.distinct_states > 4 and found.violation is None:
+        if (
+            not loose
+            and found.depth < DEPTH
+            and found.distinct_states > 4
+            and found.violation is None
+        ):
             yield protocol, found
     pytest.fail("too few random protocols are fit for TLC")
 
@@ -65,7 +76,9 @@ def protocols(loose: bool, folder: Path, kind: type[Generator] = Generator) -> I
 def place_of_error(protocol: Protocol, output: str) -> str:
     """The action or property in which TLC met an expression without a value."""
     line = int(re.findall(r"^0\. Line (\d+), column", output, re.MULTILINE)[-1])
-    return re.findall(r"^(\w+)(?:\(.*\))? ==", "\n".join(export(protocol)[0].splitlines()[:line]), re.MULTILINE)[-1]
+    return re.findall(
+        r"^(\w+)(?:\(.*\))? ==", "\n".join(export(protocol)[0].splitlines()[:line]), re.MULTILINE
+    )[-1]
 
 
 def agree_on_some(loose: bool, folder: Path) -> None:
@@ -78,13 +91,27 @@ def agree(protocol: Protocol, expected: Outcome | str) -> None:
     """TLC finds what CPython found."""
     if isinstance(expected, Outcome):
         found = judge(protocol)
-        assert (found.verdict, found.distinct_states, found.depth) == ("holds", expected.distinct_states, expected.depth)
+        assert (found.verdict, found.distinct_states, found.depth) == (
+            "holds",
+            expected.distinct_states,
+            expected.depth,
+        )
         return
-    with pytest.raises(AssertionError, match="The error occurred when TLC was evaluating") as raised:
+    with pytest.raises(
+        AssertionError, match="The error occurred when TLC was evaluating"
+    ) as raised:
         judge(protocol)
     # TLC may take the actions in another order.
-    undefined = {step.action for state in protocol.initial_states() for step, after in steps(protocol, state).items() if after == UNDEFINED}
-    assert place_of_error(protocol, str(raised.value)) in {*undefined, *re.findall(r"(?:step |property `)(\w+)", expected)}
+    undefined = {
+        step.action
+        for state in protocol.initial_states()
+        for step, after in steps(protocol, state).items()
+        if after == UNDEFINED
+    }
+    assert place_of_error(protocol, str(raised.value)) in {
+        *undefined,
+        *re.findall(r"(?:step |property `)(\w+)", expected),
+    }
 
 
 @pytest.mark.parametrize("loose", [False, True], ids=["defined", "undefined"])
@@ -106,8 +133,13 @@ def test_tlc_agrees_on_tables_and_enabled(tmp_path: Path) -> None:
 
 @pytest.mark.long
 def test_tlc_agrees_without_unread_history(tmp_path: Path) -> None:
-    results = ((protocol, check(protocol, engine="interpreter")) for _, protocol in pairs(range(300), tmp_path))
-    for protocol, result in islice(((p, r) for p, r in results if r.verdict == "holds" and r.ignored and r.depth > 1), 10):
+    results = (
+        (protocol, check(protocol, engine="interpreter"))
+        for _, protocol in pairs(range(300), tmp_path)
+    )
+    for protocol, result in islice(
+        ((p, r) for p, r in results if r.verdict == "holds" and r.ignored and r.depth > 1), 10
+    ):
         agree(protocol, result)
 
 
@@ -116,22 +148,37 @@ class Seeking(Generator):
 
     def guard(self) -> list[str]:
         with self.within() as scene:
-            bound = [(self.name("x"), self.pick([NODE, TERM, COLOUR])) for _ in range(self.pick([1, 2]))]
+            bound = [
+                (self.name("x"), self.pick([NODE, TERM, COLOUR])) for _ in range(self.pick([1, 2]))
+            ]
             scene.locals += bound
             name, kind = self.pick(bound)
-            term = f"(Term(0) if {name} == {self.expr(kind, 0)} else {self.expr(TERM, 0, named=True)})"
+            term = (
+                f"(Term(0) if {name} == {self.expr(kind, 0)} else {self.expr(TERM, 0, named=True)})"
+            )
             body, test = self.chance.sample([f"{term} + 1 > self.term", self.expr(BOOL, 1)], 2)
-        return [f"require({self.pick(['all', 'any', 'not all'])}({body} {' '.join(f'for {x} in {written(k)}' for x, k in bound)} if {test}))"]
+        return [
+            f"require({self.pick(['all', 'any', 'not all'])}({body} {' '.join(f'for {x} in {written(k)}' for x, k in bound)} if {test}))"
+        ]
 
 
 @pytest.mark.long
 def test_all_agree_on_quantifiers_that_leave_the_scope(tmp_path: Path) -> None:
-    for protocol, expected in islice((found for found in protocols(False, tmp_path, Seeking) if "FirstOf" in export(found[0])[0]), 25):
+    for protocol, expected in islice(
+        (
+            found
+            for found in protocols(False, tmp_path, Seeking)
+            if "FirstOf" in export(found[0])[0]
+        ),
+        25,
+    ):
         agree(protocol, expected)
         assert check(protocol).distinct_states == expected.distinct_states
 
 
-def test_a_wrong_end_of_the_scope_is_noticed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_wrong_end_of_the_scope_is_noticed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """If the last step within the scope is not enabled, TLC finds fewer states."""
     monkeypatch.setattr(bounds, "greatest", lambda type_: atom("1"))
     with pytest.raises(AssertionError):
@@ -146,7 +193,10 @@ def needing_fairness(folder: Path) -> Iterator[Protocol]:
             cls = load(Endless(chance).protocol(), folder).P
             protocol = cls(Scope(**dict.fromkeys(cls.sort_names(), 2)))
             export(protocol)
-            if check(protocol, max_depth=DEPTH).depth in (0, DEPTH) or check(protocol).verdict == "holds":
+            if (
+                check(protocol, max_depth=DEPTH).depth in (0, DEPTH)
+                or check(protocol).verdict == "holds"
+            ):
                 continue
         except IonianError:
             continue

@@ -76,8 +76,16 @@ class Asking(Protocol):
     def sink(self, n: Node, x: Level) -> None:
         """Two names; one set within the other's quantifier; no field alone."""
         require(any(m.level == self.top for m in self.notes))
-        require(any(m.sender == n and k.sender == m.of and k.level == x for m in self.notes for k in self.held[n]))
-        require(all(any(k.of == m.sender for k in self.held[n]) for m in self.notes if m.level == x))
+        require(
+            any(
+                m.sender == n and k.sender == m.of and k.level == x
+                for m in self.notes
+                for k in self.held[n]
+            )
+        )
+        require(
+            all(any(k.of == m.sender for k in self.held[n]) for m in self.notes if m.level == x)
+        )
         require(not all(m.sender == n or m.level == x for m in self.notes))
         self.top = x
 

@@ -88,7 +88,9 @@ class Cluster:
         self.is_harmed |= node.log[: node.commit] != self.committed[: node.commit]
         if node.role == "leader":
             self.is_harmed |= self.elected.setdefault(node.term, node) is not node
-            self.is_harmed |= node.term == max(self.elected) and node.log[: len(self.committed)] != self.committed
+            self.is_harmed |= (
+                node.term == max(self.elected) and node.log[: len(self.committed)] != self.committed
+            )
         if not (self.logs_writes and node.role == "leader") or self.draw.random() < 0.3:
             node.written = len(node.log)
             if self.logs_writes:
@@ -113,12 +115,20 @@ class Cluster:
         for peer in self.peers(node):
             last_term = node.term if self.errs("boasts of its log") else node.term_at(len(node.log))
             if node.role == "candidate":
-                self.send(node, "request_vote", peer, last_log_index=len(node.log), last_log_term=last_term)
+                self.send(
+                    node,
+                    "request_vote",
+                    peer,
+                    last_log_index=len(node.log),
+                    last_log_term=last_term,
+                )
         if self.wins(node):
             self.show(node, "step")
 
     def wins(self, node):
-        if node.role == "candidate" and (self.is_quorum(node, node.votes) or self.errs("wins alone")):
+        if node.role == "candidate" and (
+            self.is_quorum(node, node.votes) or self.errs("wins alone")
+        ):
             node.role, node.match = "leader", {}
             return True
         return False
@@ -145,11 +155,24 @@ class Cluster:
             if prev < node.snapshot:
                 last, term = node.snapshot, node.term_at(node.snapshot)
                 self.snapshots[last, term] = node.log[:last]
-                self.send(node, "install_snapshot", peer, last_included_index=last, last_included_term=term)
+                self.send(
+                    node,
+                    "install_snapshot",
+                    peer,
+                    last_included_index=last,
+                    last_included_term=term,
+                )
             else:
                 after = {"prev_log_index": prev, "prev_log_term": node.term_at(prev)}
                 entries = node.log[prev : prev + self.draw.choice((1, 9, 9))]
-                self.send(node, "append_entries", peer, **after, entries=entries, leader_commit=node.commit)
+                self.send(
+                    node,
+                    "append_entries",
+                    peer,
+                    **after,
+                    entries=entries,
+                    leader_commit=node.commit,
+                )
 
     def compact(self, node):
         if node.role != "leader" and node.commit > node.snapshot:
@@ -180,7 +203,9 @@ class Cluster:
 
     def request_vote(self, node, m):
         own = node.term_at(len(node.log)), len(node.log)
-        is_recent = (m["last_log_term"], m["last_log_index"]) >= own or self.errs("votes for any log")
+        is_recent = (m["last_log_term"], m["last_log_index"]) >= own or self.errs(
+            "votes for any log"
+        )
         if not is_recent or not (node.vote in (None, m["from"]) or self.errs("votes twice")):
             return None
         node.vote = node.vote or m["from"]
@@ -207,7 +232,11 @@ class Cluster:
         if node.term_at(prev) != m["prev_log_term"] and not self.errs("skips the check"):
             return None
         for index, entry in enumerate(m["entries"], prev + 1):
-            if index > len(node.log) or node.term_at(index) != entry[0] or self.errs("deletes too much"):
+            if (
+                index > len(node.log)
+                or node.term_at(index) != entry[0]
+                or self.errs("deletes too much")
+            ):
                 node.log[index - 1 :] = [entry]
         covered = len(node.log) if self.errs("commits too much") else last
         node.commit = min(max(node.commit, min(m["leader_commit"], covered)), len(node.log))
@@ -261,7 +290,9 @@ def _run(draw, mistake):
         cluster.move()
     for node in cluster.leaders():
         cluster.restart(node)
-    for node in sorted(cluster.nodes.values(), key=lambda node: (node.term_at(len(node.log)), len(node.log))):
+    for node in sorted(
+        cluster.nodes.values(), key=lambda node: (node.term_at(len(node.log)), len(node.log))
+    ):
         cluster.stand(node)
         if node.role == "leader":
             cluster.propose(node)

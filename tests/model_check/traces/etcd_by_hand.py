@@ -8,7 +8,9 @@ from pathlib import Path
 from typing import Any
 
 Wire = dict[str, Any]
-_KINDS = {"MsgVote": "RequestVoteRequest", "MsgVoteResp": "RequestVoteResponse"} | dict.fromkeys(("MsgAppResp", "MsgHeartbeatResp"), "AppendEntriesResponse")
+_KINDS = {"MsgVote": "RequestVoteRequest", "MsgVoteResp": "RequestVoteResponse"} | dict.fromkeys(
+    ("MsgAppResp", "MsgHeartbeatResp"), "AppendEntriesResponse"
+)
 
 
 class ByHand:
@@ -38,38 +40,91 @@ class ByHand:
         """A server starts, for the first time or again, and finds something on its disk."""
         voters = [str(p) for p in conf]
         found = {"term": 0, "vote": 0, "commit": 0, "log": 0, **disk}
-        self.now[n] = {"term": 0, "vote": 0, "commit": compacted, "role": "Follower", "log": found["log"], "conf": [[], []]}
+        self.now[n] = {
+            "term": 0,
+            "vote": 0,
+            "commit": compacted,
+            "role": "Follower",
+            "log": found["log"],
+            "conf": [[], []],
+        }
         self.event("InitState", n)
         self.event("ApplyConfChange", n, newconf=voters)
         self.event("BecomeFollower", n, **found, conf=[voters, []])
 
-    def event(self, name: str, n: int, *, msg: Wire | None = None, newconf: list[str] | None = None, **changes: Any) -> None:
+    def event(
+        self,
+        name: str,
+        n: int,
+        *,
+        msg: Wire | None = None,
+        newconf: list[str] | None = None,
+        **changes: Any,
+    ) -> None:
         """One line, after some of what the server shows has changed."""
         own = changes.pop("own", None)
         proposed = changes.pop("proposed", None)
         shown = self.now[n]
         shown.update(changes)
         state = {"term": shown["term"], "vote": str(shown["vote"]), "commit": shown["commit"]}
-        event = {"name": name, "nid": str(n), "state": state, "role": f"State{shown['role']}", "log": shown["log"], "conf": shown["conf"]}
+        event = {
+            "name": name,
+            "nid": str(n),
+            "state": state,
+            "role": f"State{shown['role']}",
+            "log": shown["log"],
+            "conf": shown["conf"],
+        }
         if msg is not None:
             event["msg"] = msg
         if own is not None:
             event["prop"] = {"match": own[0], "next": own[1]}
         if name in ("ApplyConfChange", "ChangeConf"):
-            event["prop"] = {"cc": {"newconf": newconf} if proposed is None else {"changes": proposed}}
+            event["prop"] = {
+                "cc": {"newconf": newconf} if proposed is None else {"changes": proposed}
+            }
         self.lines.append({"tag": "trace", "event": json.loads(json.dumps(event))})
 
-    def send(self, kind: str, n: int, to: int, *, own: tuple[int, int] | None = None, changes: dict[str, Any] | None = None, **fields: Any) -> Wire:
+    def send(
+        self,
+        kind: str,
+        n: int,
+        to: int,
+        *,
+        own: tuple[int, int] | None = None,
+        changes: dict[str, Any] | None = None,
+        **fields: Any,
+    ) -> Wire:
         """A server makes a message; it leaves with the server's next Ready. `changes` are of what the line shows."""
-        base = {"entries": 0, "logTerm": 0, "index": 0, "commit": 0, "vote": "0", "reject": False, "rejectHint": 0}
+        base = {
+            "entries": 0,
+            "logTerm": 0,
+            "index": 0,
+            "commit": 0,
+            "vote": "0",
+            "reject": False,
+            "rejectHint": 0,
+        }
         self.now[n].update(changes or {})
-        msg = {"type": kind, "term": self.now[n]["term"], "from": str(n), "to": str(to), **base, **fields}
+        msg = {
+            "type": kind,
+            "term": self.now[n]["term"],
+            "from": str(n),
+            "to": str(to),
+            **base,
+            **fields,
+        }
         self.event("Send" + _KINDS.get(kind, "AppendEntriesRequest"), n, msg=msg, own=own)
         return msg
 
     def receive(self, msg: Wire, **changes: Any) -> None:
         """A message is delivered."""
-        self.event("Receive" + _KINDS.get(msg["type"], "AppendEntriesRequest"), int(msg["to"]), msg=msg, **changes)
+        self.event(
+            "Receive" + _KINDS.get(msg["type"], "AppendEntriesRequest"),
+            int(msg["to"]),
+            msg=msg,
+            **changes,
+        )
 
     def ready(self, *servers: int) -> None:
         """Servers hand out what they have made."""
@@ -95,7 +150,9 @@ class ByHand:
         shown = self.now[n]
         self.event("BecomeCandidate", n, term=shown["term"] + 1, vote=n, role="Candidate")
         others = [int(p) for p in shown["conf"][0] if int(p) != n]
-        asked = {n: self.send("MsgVoteResp", n, n)} | {p: self.send("MsgVote", n, p, index=shown["log"], logTerm=log_term) for p in others}
+        asked = {n: self.send("MsgVoteResp", n, n)} | {
+            p: self.send("MsgVote", n, p, index=shown["log"], logTerm=log_term) for p in others
+        }
         self.ready(n)
         return asked
 
@@ -103,7 +160,13 @@ class ByHand:
         """A leader appends commands, and has them on its disk."""
         for _ in range(count):
             self.event("Replicate", n)
-        own = self.send("MsgAppResp", n, n, changes={"log": self.now[n]["log"] + count}, index=self.now[n]["log"] + count)
+        own = self.send(
+            "MsgAppResp",
+            n,
+            n,
+            changes={"log": self.now[n]["log"] + count},
+            index=self.now[n]["log"] + count,
+        )
         self.ready(n)
         self.receive(own)
         self.event("Commit", n)
@@ -111,7 +174,16 @@ class ByHand:
     def call(self, n: int, to: int, index: int, log_term: int, entries: int) -> Wire:
         """A leader sends entries, and they leave."""
         match = self.now[n]["log"]
-        call = self.send("MsgApp", n, to, own=(match, match + 1), index=index, logTerm=log_term, entries=entries, commit=self.now[n]["commit"])
+        call = self.send(
+            "MsgApp",
+            n,
+            to,
+            own=(match, match + 1),
+            index=index,
+            logTerm=log_term,
+            entries=entries,
+            commit=self.now[n]["commit"],
+        )
         self.ready(n)
         return call
 
@@ -121,7 +193,9 @@ class ByHand:
         self.receive(call)
         if call["term"] > self.now[n]["term"]:
             self.event("BecomeFollower", n, term=call["term"], vote=0, role="Follower")
-        answer = self.send("MsgAppResp", n, int(call["from"]), changes={"log": last, **changes}, index=last)
+        answer = self.send(
+            "MsgAppResp", n, int(call["from"]), changes={"log": last, **changes}, index=last
+        )
         self.ready(n)
         return answer
 

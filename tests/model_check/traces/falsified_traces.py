@@ -51,7 +51,9 @@ def write_lines(lines: list[Line], path: Path) -> Path:
     return path
 
 
-def falsified_line(path: Path, event: str, change: dict[str, object], folder: Path, share: float = 1) -> tuple[Path, int]:
+def falsified_line(
+    path: Path, event: str, change: dict[str, object], folder: Path, share: float = 1
+) -> tuple[Path, int]:
     """A trace in which fields of one line of an event are changed: the last one, or an earlier one. Returns the line's number, too."""
     lines = [json.loads(line) for line in gzip.decompress(path.read_bytes()).splitlines()]
     places = [i for i, line in enumerate(lines) if line.get("event", {}).get("name") == event]
@@ -128,7 +130,9 @@ def _other_server(path: str) -> Deed:
     def deed(lines: list[Line], place: int, draw: random.Random) -> list[Line] | None:
         value = _at(lines[place]["event"], path)
         none = ["0"] if path.endswith("vote") else []
-        return _with(lines, place, path, draw.choice([s for s in [*none, *_servers(lines)] if s != value]))
+        return _with(
+            lines, place, path, draw.choice([s for s in [*none, *_servers(lines)] if s != value])
+        )
 
     return deed
 
@@ -155,7 +159,9 @@ def _other_change(lines: list[Line], place: int, draw: random.Random) -> list[Li
         return None
     change = draw.choice(changes)
     if draw.random() < 0.5:
-        change["action"] = draw.choice([a for a in ("AddNewServer", "RemoveServer", "AddLearner") if a != change["action"]])
+        change["action"] = draw.choice(
+            [a for a in ("AddNewServer", "RemoveServer", "AddLearner") if a != change["action"]]
+        )
     else:
         change["nid"] = draw.choice([s for s in _servers(lines) if s != change["nid"]])
     return _with(lines, place, "prop.cc.changes", changes)
@@ -172,7 +178,9 @@ def _repeated(lines: list[Line], place: int, draw: random.Random) -> list[Line]:
 def _swapped(lines: list[Line], place: int, draw: random.Random) -> list[Line] | None:
     """Exchange a line with the next one of the same server."""
     node = lines[place]["event"]["nid"]
-    later = next((i for i in range(place + 1, len(lines)) if lines[i]["event"]["nid"] == node), None)
+    later = next(
+        (i for i in range(place + 1, len(lines)) if lines[i]["event"]["nid"] == node), None
+    )
     if later is None or lines[later]["event"] == lines[place]["event"]:
         return None
     altered = list(lines)
@@ -180,7 +188,11 @@ def _swapped(lines: list[Line], place: int, draw: random.Random) -> list[Line] |
     return altered
 
 
-_WHOLE_LINES: dict[str, Deed] = {"left out": _left_out, "repeated": _repeated, "swapped with the next": _swapped}
+_WHOLE_LINES: dict[str, Deed] = {
+    "left out": _left_out,
+    "repeated": _repeated,
+    "swapped with the next": _swapped,
+}
 _DEEDS: dict[str, Deed] = {
     **{path: _other_number(path) for path in _NUMBERS},
     **{path: _other_server(path) for path in _SERVERS},
@@ -195,16 +207,28 @@ _DEEDS: dict[str, Deed] = {
 def may_be_a_behaviour(lines: list[Line], made: Falsified) -> str:
     """Why a falsified trace may be a behaviour all the same; empty where it can be none."""
     event, deed = made.kind.split(": ")
-    before, after = lines[made.place]["event"], made.lines[made.place]["event"] if made.place < len(made.lines) else None
+    before, after = (
+        lines[made.place]["event"],
+        made.lines[made.place]["event"] if made.place < len(made.lines) else None,
+    )
     if deed in _WHOLE_LINES:
         return _STILL_POSSIBLE[deed].get(event, "")
     assert after is not None
     m = after.get("msg")
-    if event.startswith("Receive") and m != before["msg"] and any(m == line["event"].get("msg") for line in lines[: made.place]):
+    if (
+        event.startswith("Receive")
+        and m != before["msg"]
+        and any(m == line["event"].get("msg") for line in lines[: made.place])
+    ):
         return "another message that was sent"
     if deed == "role" and after["role"] == "StatePreCandidate":
         return "the server may have asked for pre-votes, which are not traced"
-    if event.startswith("Send") and m is not None and m["type"] == "MsgHeartbeat" and deed == "msg.to":
+    if (
+        event.startswith("Send")
+        and m is not None
+        and m["type"] == "MsgHeartbeat"
+        and deed == "msg.to"
+    ):
         return "a heartbeat to another member, of which the leader knows as little"
     if event == "SendAppendEntriesRequest" and deed in ("msg.to", "msg.entries"):
         return "a call with fewer entries, or the like to another member, that is not delivered"
@@ -215,7 +239,11 @@ def may_be_a_behaviour(lines: list[Line], made: Falsified) -> str:
     return ""
 
 
-_LOST, _AGAIN, _ORDER = "a message may be lost", "it may happen again", "the two do not depend on each other"
+_LOST, _AGAIN, _ORDER = (
+    "a message may be lost",
+    "it may happen again",
+    "the two do not depend on each other",
+)
 _STILL_POSSIBLE: dict[str, dict[str, str]] = {
     "left out": {
         "ReceiveAppendEntriesRequest": _LOST,
@@ -245,7 +273,12 @@ _STILL_POSSIBLE: dict[str, dict[str, str]] = {
     },
     "swapped with the next": dict.fromkeys(
         [
-            *(f"{way}{what}{kind}" for way in ("Send", "Receive") for what in ("AppendEntries", "RequestVote") for kind in ("Request", "Response")),
+            *(
+                f"{way}{what}{kind}"
+                for way in ("Send", "Receive")
+                for what in ("AppendEntries", "RequestVote")
+                for kind in ("Request", "Response")
+            ),
             "Ready",
             "ChangeConf",
             "ApplyConfChange",

@@ -25,12 +25,18 @@ def first_invalid_line(nodes: int, long: bool, seeds: list[int]) -> dict[str, An
             lines: list[str] = []
             try:
                 simulated(seed, nodes, milliseconds, kinds, lines)
-            except Exception as error:  # the run may go on without end, or be ended by what is broken
+            except (
+                Exception
+            ) as error:  # the run may go on without end, or be ended by what is broken
                 sys.stderr.write(f"{type(error).__name__}: {error}\n")
             path.write_text("".join(f"{line}\n" for line in lines))
             result = check_trace(path)
             if result.invalid_line is not None:
-                return {"seed": seed, **result.to_json(), "text": json.loads(lines[result.invalid_line.line - 1])}
+                return {
+                    "seed": seed,
+                    **result.to_json(),
+                    "text": json.loads(lines[result.invalid_line.line - 1]),
+                }
     return {"verdict": "valid"}
 
 

@@ -27,7 +27,13 @@ class Full(Exception):
     """A run has written more lines than one of its length does."""
 
 
-def simulated(seed: int, nodes: int = 3, milliseconds: int = 1_000, kinds: Iterable[str] = tuple(KINDS), lines: list[str] | None = None) -> list[str]:
+def simulated(
+    seed: int,
+    nodes: int = 3,
+    milliseconds: int = 1_000,
+    kinds: Iterable[str] = tuple(KINDS),
+    lines: list[str] | None = None,
+) -> list[str]:
     """The lines of a run under faults, in a list that is given, perhaps, where they stay if the run fails."""
     lines = [] if lines is None else lines
 
@@ -51,7 +57,10 @@ def eventful() -> list[str]:
 def checked(lines: Iterable[str | Line], folder: Path) -> Result:
     """The verdict on lines, written to a file."""
     path = folder / "trace.ndjson"
-    path.write_text("".join(f"{line if isinstance(line, str) else json.dumps(line)}\n" for line in lines), encoding="utf-8")
+    path.write_text(
+        "".join(f"{line if isinstance(line, str) else json.dumps(line)}\n" for line in lines),
+        encoding="utf-8",
+    )
     return check_trace(path)
 
 
@@ -59,7 +68,15 @@ def checked(lines: Iterable[str | Line], folder: Path) -> Result:
 
 HEADER: Line = {"format": "ionian", "version": 1, "nodes": ["a", "b", "c"]}
 LOGGED: Line = {**HEADER, "writes": "logged"}
-NEW: Line = {"term": 0, "voted_for": None, "role": "follower", "last_log_index": 0, "last_log_term": 0, "commit_index": 0, "snapshot_index": 0}
+NEW: Line = {
+    "term": 0,
+    "voted_for": None,
+    "role": "follower",
+    "last_log_index": 0,
+    "last_log_term": 0,
+    "commit_index": 0,
+    "snapshot_index": 0,
+}
 
 
 def start(node: str, **state: Any) -> Line:
@@ -99,7 +116,16 @@ ELECTION = [
 
 def call(target: str, entries: list[Any], commit: int = 0, prev: int = 0, term: int = 1) -> Line:
     """A call of leader a."""
-    return message("append_entries", "a", target, term, prev_log_index=prev, prev_log_term=min(prev, 1), entries=entries, leader_commit=commit)
+    return message(
+        "append_entries",
+        "a",
+        target,
+        term,
+        prev_log_index=prev,
+        prev_log_term=min(prev, 1),
+        entries=entries,
+        leader_commit=commit,
+    )
 
 
 def stored(source: str, match: int, term: int = 1) -> Line:

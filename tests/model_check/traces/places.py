@@ -2,7 +2,22 @@
 
 from __future__ import annotations
 
-from spec.language import Map, Option, Ordered, Position, Protocol, Scope, Seq, Set, Sort, Window, action, first, record, require
+from spec.language import (
+    Map,
+    Option,
+    Ordered,
+    Position,
+    Protocol,
+    Scope,
+    Seq,
+    Set,
+    Sort,
+    Window,
+    action,
+    first,
+    record,
+    require,
+)
 
 
 class Node(Sort):
@@ -122,7 +137,9 @@ class Sharing(Protocol):
         """A window takes the place of a tail, or extends it."""
         require(m in self.albums)
         require(self.tapes[n].last >= m.cut.after)
-        differs = first(i for i in m.cut.indices() if i <= self.tapes[n].last and self.tapes[n][i] != m.cut[i])
+        differs = first(
+            i for i in m.cut.indices() if i <= self.tapes[n].last and self.tapes[n][i] != m.cut[i]
+        )
         if differs is not None:
             self.tapes[n] = self.tapes[n].splice(differs, m.cut)
         else:

@@ -19,7 +19,11 @@ def changed(before: State, after: State) -> set[tuple[str, tuple[Any, ...]]]:
     found: set[tuple[str, tuple[Any, ...]]] = set()
     for (name, old), (_, new) in zip(before.items(), after.items(), strict=True):
         if isinstance(old, Map):
-            found |= {(name, k if isinstance(k, tuple) else (k,)) for (k, a), (_, b) in zip(old.items(), new.items(), strict=True) if a != b}
+            found |= {
+                (name, k if isinstance(k, tuple) else (k,))
+                for (k, a), (_, b) in zip(old.items(), new.items(), strict=True)
+                if a != b
+            }
         elif old != new:
             found.add((name, ()))
     return found
@@ -50,9 +54,15 @@ def agree_on(run: Run, step: Step) -> State | str | None:
         assert not by_cpython, f"{step} has no value over what the run holds"
         assert found is (expected is not None), f"{step}: enabled {found}, for CPython {not found}"
     if isinstance(expected, State):
-        assert run.state == expected, f"{step}: what differs from CPython's state\n" + "\n".join(expected.diff(run.state))
-        assert ill_typed(protocol, run.state) == ill_typed(protocol, expected), f"{step}: of other classes than CPython's"
-        assert changed(before, expected) <= run.touched(mark), f"{step}: touched {run.touched(mark)} of {changed(before, expected)}"
+        assert run.state == expected, f"{step}: what differs from CPython's state\n" + "\n".join(
+            expected.diff(run.state)
+        )
+        assert ill_typed(protocol, run.state) == ill_typed(protocol, expected), (
+            f"{step}: of other classes than CPython's"
+        )
+        assert changed(before, expected) <= run.touched(mark), (
+            f"{step}: touched {run.touched(mark)} of {changed(before, expected)}"
+        )
         assert run.steps == [*taken, step]
     run.back(mark)
     assert run.state == before, f"{step}: undone\n" + "\n".join(before.diff(run.state))
@@ -61,7 +71,9 @@ def agree_on(run: Run, step: Step) -> State | str | None:
     return expected
 
 
-def agree_in(protocol: Protocol, state: State, limit: int = 10**9, chance: random.Random | None = None) -> list[tuple[Step, State]]:
+def agree_in(
+    protocol: Protocol, state: State, limit: int = 10**9, chance: random.Random | None = None
+) -> list[tuple[Step, State]]:
     """Compare all steps that a state offers, or that many drawn from them; gives those that are enabled."""
     found: list[tuple[Step, State]] = []
     run = Run(protocol, state)

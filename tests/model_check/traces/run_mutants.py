@@ -9,12 +9,23 @@ from unittest import mock
 
 from model_check.behaviour import run as running
 from model_check.behaviour.run import Run
-from model_check.behaviour.run_values import ADDED, REMOVED, WHOLE, Cells, Change, Entries, Members, undo
+from model_check.behaviour.run_values import (
+    ADDED,
+    REMOVED,
+    WHOLE,
+    Cells,
+    Change,
+    Entries,
+    Members,
+    undo,
+)
 from spec.language import Protocol, Window
 from spec.language.types import SetType
 
 
-def _undoes_all_but(kept: Callable[[Any, Any, Any], bool]) -> Callable[[dict[str, Any], Change], None]:
+def _undoes_all_but(
+    kept: Callable[[Any, Any, Any], bool],
+) -> Callable[[dict[str, Any], Change], None]:
     """`undo` that leaves some changes as they are: told by what the run holds, the key, and what was before."""
 
     def broken(variables: dict[str, Any], change: Change) -> None:
@@ -49,16 +60,36 @@ def _unchecked_extension(self: Entries, window: Window[Any, Any]) -> Entries:
 _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "locals change with the state": (running, "changed_in_place", _all_sets),
     "a refused step is taken halfway": (Run, "_give_up", lambda self, mark, before: None),
-    "members that came stay": (running, "undo", _undoes_all_but(lambda held, key, before: isinstance(held, Members) and before == ADDED)),
-    "members that went stay away": (running, "undo", _undoes_all_but(lambda held, key, before: isinstance(held, Members) and before == REMOVED)),
-    "entries of maps are not undone": (running, "undo", _undoes_all_but(lambda held, key, before: isinstance(held, Cells))),
-    "whole variables are not undone": (running, "undo", _undoes_all_but(lambda held, key, before: key is WHOLE)),
+    "members that came stay": (
+        running,
+        "undo",
+        _undoes_all_but(lambda held, key, before: isinstance(held, Members) and before == ADDED),
+    ),
+    "members that went stay away": (
+        running,
+        "undo",
+        _undoes_all_but(lambda held, key, before: isinstance(held, Members) and before == REMOVED),
+    ),
+    "entries of maps are not undone": (
+        running,
+        "undo",
+        _undoes_all_but(lambda held, key, before: isinstance(held, Cells)),
+    ),
+    "whole variables are not undone": (
+        running,
+        "undo",
+        _undoes_all_but(lambda held, key, before: key is WHOLE),
+    ),
     "an insertion is not noted": (Members, "__ior__", _adds_in_silence),
     "an intersection is not noted": (Members, "__iand__", set.__iand__),
     "an entry of a map is not noted": (Cells, "__setitem__", _stores_in_silence),
     "sequences grow without end": (Entries, "append", lambda self, entry: self._longer((entry,))),
     "a sequence grows with the longer one": (Entries, "entries", property(lambda self: self._held)),
-    "position 0 holds the last entry": (Entries, "__getitem__", lambda self, position: self.entries[int(position) - 1]),
+    "position 0 holds the last entry": (
+        Entries,
+        "__getitem__",
+        lambda self, position: self.entries[int(position) - 1],
+    ),
     "windows reach beyond the end": (Entries, "window", _unchecked_window),
     "an extension leaves a gap": (Entries, "extend", _unchecked_extension),
 }

@@ -24,10 +24,17 @@ def random_protocol(seed: int, folder: Path) -> tuple[Protocol | None, random.Ra
     """A random protocol (None where the language refuses it), each third with expressions that may be undefined."""
     chance = random.Random(seed)
     try:
-        cls = load((Counting if seed % 4 == 3 else Generator)(chance, seed % 3 == 2).protocol(), folder).P
+        cls = load(
+            (Counting if seed % 4 == 3 else Generator)(chance, seed % 3 == 2).protocol(), folder
+        ).P
     except SpecError:
         return None, chance
-    sizes = {"node": chance.choice([1, 2, 2, 3]), "item": chance.choice([1, 2]), "term": chance.choice([2, 2, 3]), "index": chance.choice([1, 2])}
+    sizes = {
+        "node": chance.choice([1, 2, 2, 3]),
+        "item": chance.choice([1, 2]),
+        "term": chance.choice([2, 2, 3]),
+        "index": chance.choice([1, 2]),
+    }
     return at_scope(cls, chance, sizes), chance
 
 
@@ -52,7 +59,9 @@ def test_shipped_protocols(cls, scope, _depth):
     """With all rules, and with some removed."""
     chance = random.Random(7)
     for removed in (0.0, 0.3):
-        protocol = cls(scope, without=tuple(rule for rule, _ in cls.ir.rules if chance.random() < removed))
+        protocol = cls(
+            scope, without=tuple(rule for rule, _ in cls.ir.rules if chance.random() < removed)
+        )
         assert agree_along(protocol, chance, 15, limit=15) > 0
 
 
@@ -88,5 +97,10 @@ def test_mistakes_show(name, tmp_path):
         agree_at_random(range(70), tmp_path)
 
     # A comparison also fails with what a broken run raises.
-    with run_mutants.applied(name), pytest.raises((AssertionError, pytest.fail.Exception, KeyError, IndexError, TypeError, ValueError)):
+    with (
+        run_mutants.applied(name),
+        pytest.raises(
+            (AssertionError, pytest.fail.Exception, KeyError, IndexError, TypeError, ValueError)
+        ),
+    ):
         compare()

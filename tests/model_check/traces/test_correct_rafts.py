@@ -60,7 +60,11 @@ TWINS: dict[str, tuple[dict[str, str], int, str]] = {
         22,
         "a must not send a snapshot up to entry 2: its commit_index is 1",
     ),
-    "bootstrapped-disks": ({'"last_log_term": 1': '"last_log_term": 2'}, 2, "a starts for the first time with term 1, but its last entry is of term 2"),
+    "bootstrapped-disks": (
+        {'"last_log_term": 1': '"last_log_term": 2'},
+        2,
+        "a starts for the first time with term 1, but its last entry is of term 2",
+    ),
     "commit-index-raised-in-a-step-of-its-own": (
         {'"leader_commit": 1': '"leader_commit": 0'},
         16,
@@ -85,7 +89,9 @@ TWINS: dict[str, tuple[dict[str, str], int, str]] = {
         "b must not send this append_reply to a yet: b's lines from 16 on are not on its disk",
     ),
     "vote-refused-before-the-term-is-written": (
-        {'"to": "a", "term": 2, "vote_granted": false': '"to": "c", "term": 2, "vote_granted": true'},
+        {
+            '"to": "a", "term": 2, "vote_granted": false': '"to": "c", "term": 2, "vote_granted": true'
+        },
         16,
         "b must not send this vote_reply to c yet: b's lines from 14 on are not on its disk",
     ),
@@ -155,10 +161,26 @@ C_ASKS = message("request_vote", "c", "b", 2, last_log_index=1, last_log_term=1)
 C_GETS = message("vote_reply", "b", "c", 2, vote_granted=True)
 TO_C = call("c", [[1, "x"]])
 C_LEADS = {"term": 2, "voted_for": "c", "role": "leader", "last_log_index": 2, "last_log_term": 2}
-Z = message("append_entries", "c", "a", 2, prev_log_index=1, prev_log_term=1, entries=[[2, "z"]], leader_commit=0)
+Z = message(
+    "append_entries",
+    "c",
+    "a",
+    2,
+    prev_log_index=1,
+    prev_log_term=1,
+    entries=[[2, "z"]],
+    leader_commit=0,
+)
 DEPOSED = [
     *REPLICATION,
-    step("a", **LEADS, last_log_index=3, last_log_term=1, commit_index=1, entries=[[1, "y"], [1, "w"]]),
+    step(
+        "a",
+        **LEADS,
+        last_log_index=3,
+        last_log_term=1,
+        commit_index=1,
+        entries=[[1, "y"], [1, "w"]],
+    ),
     send(TO_C),
     receive(TO_C, term=1, **X),
     step("c", term=2, voted_for="c", role="candidate", **X),
@@ -181,7 +203,12 @@ def why(lines: list[Line], folder: Path, header: Line = HEADER) -> str:
 
 def test_a_deposed_leader_sends_what_its_log_had_in_its_term(tmp_path: Path) -> None:
     snapshot = message("install_snapshot", "a", "c", 1, last_included_index=1, last_included_term=1)
-    late = [call("b", [[1, "y"], [1, "w"]], prev=1, commit=1), call("b", [], prev=3), call("b", []), snapshot]
+    late = [
+        call("b", [[1, "y"], [1, "w"]], prev=1, commit=1),
+        call("b", [], prev=3),
+        call("b", []),
+        snapshot,
+    ]
     assert not why([*DEPOSED, *map(send, late)], tmp_path)
 
 
@@ -192,9 +219,18 @@ def test_a_deposed_leader_sends_what_its_log_had_in_its_term(tmp_path: Path) -> 
             call("b", [[1, "x"], [2, "z"]]),
             "a's append_entries of term 1 to b has entry 1 from a's log of term 1, and entry 2 from its log of term 2. Its log never had them together",
         ),
-        (call("b", [[2, "z"]], prev=1), "a's append_entries of term 1 to b has entry 2 from a's log of term 2. Its log never had them together"),
-        (call("b", [[1, "y"]], prev=1, commit=2), "a's append_entries to b has leader_commit 2; it must have leader_commit 1"),
-        (call("b", [[1, "x"]], term=2), "a must not send append_entries: it is a follower in term 2, not the leader"),
+        (
+            call("b", [[2, "z"]], prev=1),
+            "a's append_entries of term 1 to b has entry 2 from a's log of term 2. Its log never had them together",
+        ),
+        (
+            call("b", [[1, "y"]], prev=1, commit=2),
+            "a's append_entries to b has leader_commit 2; it must have leader_commit 1",
+        ),
+        (
+            call("b", [[1, "x"]], term=2),
+            "a must not send append_entries: it is a follower in term 2, not the leader",
+        ),
         (
             message("install_snapshot", "a", "c", 1, last_included_index=2, last_included_term=1),
             "a must not send a snapshot up to entry 2: its commit_index is 1",
@@ -208,7 +244,10 @@ def test_what_never_stood_together(torn: Line, reason: str, tmp_path: Path) -> N
 
 def test_after_a_restart_nothing_of_the_old_term_is_left_to_send(tmp_path: Path) -> None:
     lines = [*REPLICATION, start("a", term=1, voted_for="a", **X), send(call("b", [], prev=1))]
-    assert why(lines, tmp_path) == "a must not send append_entries: it is a follower in term 1, not the leader"
+    assert (
+        why(lines, tmp_path)
+        == "a must not send append_entries: it is a follower in term 1, not the leader"
+    )
 
 
 def test_a_leader_may_step_down_and_send_before_its_entry_is_written(tmp_path: Path) -> None:
@@ -216,7 +255,12 @@ def test_a_leader_may_step_down_and_send_before_its_entry_is_written(tmp_path: P
     write, written = {"event": "write", "node": "a"}, {"event": "written", "node": "a"}
     voted = [{"event": "write", "node": "b"}, {"event": "written", "node": "b"}]
     elected = [*ELECTION[:4], write, written, *ELECTION[4:6], *voted, *ELECTION[6:]]
-    lines = [*elected, step("a", **LEADS, **X, entries=[[1, "x"]]), step("a", term=1, voted_for="a", **X), send(FIRST)]
+    lines = [
+        *elected,
+        step("a", **LEADS, **X, entries=[[1, "x"]]),
+        step("a", term=1, voted_for="a", **X),
+        send(FIRST),
+    ]
     assert not why([*lines, start("a", term=1, voted_for="a")], tmp_path, LOGGED)
 
 
@@ -246,28 +290,63 @@ def test_a_restarted_node_may_raise_its_commit_index_to_its_snapshot_later(tmp_p
 def test_a_restarted_node_may_have_its_commit_index_on_its_disk(tmp_path: Path) -> None:
     """Also from an AppendEntries that it had handled without a line."""
     b, tells = {"term": 1, "voted_for": "a", **X}, call("b", [], commit=1, prev=1)
-    assert not why([*REPLICATION, start("a", **b, commit_index=1), start("a", **b, commit_index=1)], tmp_path)
+    assert not why(
+        [*REPLICATION, start("a", **b, commit_index=1), start("a", **b, commit_index=1)], tmp_path
+    )
     assert not why([*REPLICATION, send(tells), start("b", **b, commit_index=1)], tmp_path)
     unknown = "must not come up with commit_index 1: it had learned of commits only up to entry 0"
     assert why([*REPLICATION, start("b", **b, commit_index=1)], tmp_path) == f"b {unknown}"
-    assert why([*REPLICATION, start("a", **b), start("a", **b, commit_index=1)], tmp_path) == f"a {unknown}"
+    assert (
+        why([*REPLICATION, start("a", **b), start("a", **b, commit_index=1)], tmp_path)
+        == f"a {unknown}"
+    )
 
 
 def test_a_follower_deletes_no_more_than_the_conflict(tmp_path: Path) -> None:
-    probe = message("append_entries", "c", "a", 2, prev_log_index=2, prev_log_term=2, entries=[], leader_commit=0)
+    probe = message(
+        "append_entries",
+        "c",
+        "a",
+        2,
+        prev_log_index=2,
+        prev_log_term=2,
+        entries=[],
+        leader_commit=0,
+    )
     lines = [*DEPOSED[:-2], send(probe)]
     assert not why([*lines, receive(probe, term=2, **X, commit_index=1)], tmp_path)
-    assert why([*lines, receive(probe, term=2, commit_index=1)], tmp_path) == "a must not delete entry 1: this append_entries does not conflict with it"
+    assert (
+        why([*lines, receive(probe, term=2, commit_index=1)], tmp_path)
+        == "a must not delete entry 1: this append_entries does not conflict with it"
+    )
 
 
 def test_a_heartbeat_is_answered_while_an_entry_is_being_written(tmp_path: Path) -> None:
     """The answer acknowledges nothing that is not on the disk yet."""
     write, written = {"event": "write", "node": "b"}, {"event": "written", "node": "b"}
-    elected = [*ELECTION[:4], {**write, "node": "a"}, {**written, "node": "a"}, *ELECTION[4:6], write, written, *ELECTION[6:]]
+    elected = [
+        *ELECTION[:4],
+        {**write, "node": "a"},
+        {**written, "node": "a"},
+        *ELECTION[4:6],
+        write,
+        written,
+        *ELECTION[6:],
+    ]
     beat = call("b", [])
-    lines = [*elected, step("a", **LEADS, **X, entries=[[1, "x"]]), send(FIRST), receive(FIRST, **FOLLOWS, **X), send(beat), receive(beat, **FOLLOWS, **X)]
+    lines = [
+        *elected,
+        step("a", **LEADS, **X, entries=[[1, "x"]]),
+        send(FIRST),
+        receive(FIRST, **FOLLOWS, **X),
+        send(beat),
+        receive(beat, **FOLLOWS, **X),
+    ]
     assert not why([*lines, send(stored("b", 0))], tmp_path, LOGGED)
-    assert why([*lines, send(stored("b", 1))], tmp_path, LOGGED) == "b must not send this append_reply to a yet: b's lines from 16 on are not on its disk"
+    assert (
+        why([*lines, send(stored("b", 1))], tmp_path, LOGGED)
+        == "b must not send this append_reply to a yet: b's lines from 16 on are not on its disk"
+    )
 
 
 # --- Disks that are not empty when the trace begins
@@ -280,7 +359,15 @@ WINDOW = [
     start("a", term=8, **A_DISK, snapshot_index=880),
     start("b", term=7, voted_for="b", last_log_index=898, last_log_term=7, commit_index=0),
     start("c", term=8, voted_for="c", last_log_index=903, last_log_term=6, commit_index=0),
-    step("a", term=9, voted_for="a", role="candidate", last_log_index=900, last_log_term=7, snapshot_index=880),
+    step(
+        "a",
+        term=9,
+        voted_for="a",
+        role="candidate",
+        last_log_index=900,
+        last_log_term=7,
+        snapshot_index=880,
+    ),
     send(A_ASKS),
     receive(A_ASKS, term=9, voted_for="a", last_log_index=898, last_log_term=7),
     send(B_AGREES),
@@ -291,19 +378,38 @@ WINDOW = [
 
 def old(target: str, prev: int, prev_term: int, entries: list[Line], commit: int = 0) -> Line:
     """An AppendEntries of a in term 9, with entries from before the trace."""
-    return message("append_entries", "a", target, 9, prev_log_index=prev, prev_log_term=prev_term, entries=entries, leader_commit=commit)
+    return message(
+        "append_entries",
+        "a",
+        target,
+        9,
+        prev_log_index=prev,
+        prev_log_term=prev_term,
+        entries=entries,
+        leader_commit=commit,
+    )
 
 
 def test_a_window_of_a_long_run(tmp_path: Path) -> None:
     to_b = old("b", 898, 7, [[7, "y"], [7, "z"], [9, "new"]])
-    probe, to_c = old("c", 900, 7, []), old("c", 895, 5, [[7, "v"], [7, "w"], [7, "x"], [7, "y"], [7, "z"], [9, "new"]], commit=900)
+    probe, to_c = (
+        old("c", 900, 7, []),
+        old(
+            "c", 895, 5, [[7, "v"], [7, "w"], [7, "x"], [7, "y"], [7, "z"], [9, "new"]], commit=900
+        ),
+    )
     state = {"term": 9, "last_log_index": 901, "last_log_term": 9}
     lines = [
         *WINDOW,
         send(to_b),
         receive(to_b, **state, voted_for="a"),
         send(message("append_reply", "b", "a", 9, success=True, match_index=901)),
-        receive(message("append_reply", "b", "a", 9, success=True, match_index=901), **A_LEADS, commit_index=901, snapshot_index=880),
+        receive(
+            message("append_reply", "b", "a", 9, success=True, match_index=901),
+            **A_LEADS,
+            commit_index=901,
+            snapshot_index=880,
+        ),
         send(probe),
         receive(probe, term=9, last_log_index=903, last_log_term=6),
         send(message("append_reply", "c", "a", 9, success=False, match_index=0)),
@@ -312,24 +418,47 @@ def test_a_window_of_a_long_run(tmp_path: Path) -> None:
     ]
     assert not why(lines, tmp_path)
     changed = old("c", 898, 7, [[7, "Y"]])
-    assert why([*lines, send(changed)], tmp_path) == 'a\'s append_entries to c has entries[0] [7, "Y"]; it must have entries[0] [7, "y"]'
+    assert (
+        why([*lines, send(changed)], tmp_path)
+        == 'a\'s append_entries to c has entries[0] [7, "Y"]; it must have entries[0] [7, "y"]'
+    )
 
 
 def test_the_logs_of_before_count_in_elections(tmp_path: Path) -> None:
     asks = message("request_vote", "c", "b", 9, last_log_index=903, last_log_term=6)
-    candidate = step("c", term=9, voted_for="c", role="candidate", last_log_index=903, last_log_term=6)
-    lines = [*WINDOW[:3], candidate, send(asks), receive(asks, term=9, voted_for="c", last_log_index=898, last_log_term=7)]
-    assert why(lines, tmp_path) == "b must not vote for c: c's log (last term 6, index 903) is behind b's (last term 7, index 898)"
+    candidate = step(
+        "c", term=9, voted_for="c", role="candidate", last_log_index=903, last_log_term=6
+    )
+    lines = [
+        *WINDOW[:3],
+        candidate,
+        send(asks),
+        receive(asks, term=9, voted_for="c", last_log_index=898, last_log_term=7),
+    ]
+    assert (
+        why(lines, tmp_path)
+        == "b must not vote for c: c's log (last term 6, index 903) is behind b's (last term 7, index 898)"
+    )
 
 
-@pytest.mark.parametrize(("name", "line"), [("stale-commit", 123), ("issue-697", 145), ("issue-695", 81)])
+@pytest.mark.parametrize(
+    ("name", "line"), [("stale-commit", 123), ("issue-697", 145), ("issue-695", 81)]
+)
 @pytest.mark.parametrize("share", [0.3, 0.6, 0.85])
-def test_a_trace_may_begin_in_the_middle(name: str, line: int, share: float, tmp_path: Path) -> None:
+def test_a_trace_may_begin_in_the_middle(
+    name: str, line: int, share: float, tmp_path: Path
+) -> None:
     """Of a real run with a bug. The nodes go on with what they had, messages are under way, and the bug is found where it was."""
-    header, *events = map(json.loads, gzip.decompress(Path(f"tests/data/consul/{name}.ndjson.gz").read_bytes()).splitlines())
+    header, *events = map(
+        json.loads,
+        gzip.decompress(Path(f"tests/data/consul/{name}.ndjson.gz").read_bytes()).splitlines(),
+    )
     cut = int(line * share)
     last = {event["node"]: event for event in events[:cut] if "term" in event}
-    starts = [{"event": "start", **{name: last[node][name] for name in ("node", *STATE_FIELDS)}} for node in header["nodes"]]
+    starts = [
+        {"event": "start", **{name: last[node][name] for name in ("node", *STATE_FIELDS)}}
+        for node in header["nodes"]
+    ]
     found = checked([header, *starts, *events[cut:]], tmp_path).invalid_line
     assert found is not None
     assert found.line == line - cut + len(starts)
@@ -350,14 +479,19 @@ def delayed(lines: list[str], draw: random.Random) -> list[str]:
         elif event["event"] == "receive":
             arrives[json.dumps(event["message"])] = i
         elif event["event"] == "send" and draw.random() < 0.5:
-            latest = min(arrives.get(json.dumps(event["message"]), i + 100), restarts.get(event["node"], len(events)))
+            latest = min(
+                arrives.get(json.dumps(event["message"]), i + 100),
+                restarts.get(event["node"], len(events)),
+            )
             places[i] = draw.uniform(i, latest - 0.01)
     return [lines[0], *(lines[i + 1] for i in sorted(range(len(events)), key=lambda i: places[i]))]
 
 
 @pytest.mark.parametrize("seed", [0, 1, 5])
 def test_the_verdict_does_not_depend_on_when_messages_leave(seed: int, tmp_path: Path) -> None:
-    assert not checked(delayed(simulated(seed, nodes=3 + 2 * (seed % 2)), random.Random(seed)), tmp_path).invalid_line
+    assert not checked(
+        delayed(simulated(seed, nodes=3 + 2 * (seed % 2)), random.Random(seed)), tmp_path
+    ).invalid_line
 
 
 # --- Commits that a node hears of in other ways

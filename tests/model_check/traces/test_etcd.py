@@ -30,7 +30,9 @@ def commit_alone(trace: ByHand, entries: int) -> None:
 
 
 @pytest.mark.slow
-def test_choices_that_do_not_bear_on_a_refusal_are_not_multiplied(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_choices_that_do_not_bear_on_a_refusal_are_not_multiplied(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     """Of each change it is open whether it came before or after a command: of sixteen changes, in more ways than could be tried."""
     trace = ByHand(1)
     trace.receive(trace.stand(1)[1])
@@ -50,7 +52,9 @@ def test_choices_that_do_not_bear_on_a_refusal_are_not_multiplied(tmp_path: Path
     assert result.invalid_line.line == len(trace.lines)
     assert result.invalid_line.presumed
     assert run(["trace", "validate", str(tmp_path / "trace.ndjson")]) == 1
-    assert "Not all combinations of explanations for earlier lines were tried" in " ".join(capsys.readouterr().out.split())
+    assert "Not all combinations of explanations for earlier lines were tried" in " ".join(
+        capsys.readouterr().out.split()
+    )
 
 
 @pytest.mark.parametrize("right", [(1, 1), (2, 2)])

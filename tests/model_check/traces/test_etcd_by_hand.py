@@ -23,7 +23,11 @@ def a_message_is_delivered_twice(false: bool) -> ByHand:
     answer = trace.take_over(trace.call(2, 3, 3, 1, 1))
     trace.receive(answer)
     trace.event("Commit", 2, commit=4)
-    own = next(line["event"]["msg"] for line in trace.lines if line["event"].get("msg", {}).get("index") == 4)
+    own = next(
+        line["event"]["msg"]
+        for line in trace.lines
+        if line["event"].get("msg", {}).get("index") == 4
+    )
     trace.receive(own if false else answer)
     return trace
 
@@ -489,7 +493,9 @@ def test_it_is_explained(trace: Callable[[bool], ByHand], tmp_path: Path) -> Non
 
 
 @pytest.mark.parametrize("trace", TRACES, ids=lambda t: t.__name__)
-def test_its_falsified_twin_is_refused_at_its_last_line(trace: Callable[[bool], ByHand], tmp_path: Path) -> None:
+def test_its_falsified_twin_is_refused_at_its_last_line(
+    trace: Callable[[bool], ByHand], tmp_path: Path
+) -> None:
     made = trace(True)
     result = check_trace(made.write(tmp_path / "trace.ndjson"), "etcd")
     assert result.verdict == "invalid"
@@ -498,9 +504,14 @@ def test_its_falsified_twin_is_refused_at_its_last_line(trace: Callable[[bool], 
 
 
 def test_the_reason_names_the_terms_of_figure_8(tmp_path: Path) -> None:
-    found = check_trace(an_old_entry_is_committed_by_a_new_one(True).write(tmp_path / "trace.ndjson"), "etcd").invalid_line
+    found = check_trace(
+        an_old_entry_is_committed_by_a_new_one(True).write(tmp_path / "trace.ndjson"), "etcd"
+    ).invalid_line
     assert found is not None
-    assert found.reason.why == "node 1 must not commit entry 4 yet: the entry is of term 2, and node 1 leads term 4"
+    assert (
+        found.reason.why
+        == "node 1 must not commit entry 4 yet: the entry is of term 2, and node 1 leads term 4"
+    )
 
 
 def test_what_a_server_begins_with_does_not_hang_on_lines_that_are_missing(tmp_path: Path) -> None:
@@ -521,13 +532,22 @@ def test_what_a_server_begins_with_does_not_hang_on_lines_that_are_missing(tmp_p
 def test_a_trace_may_end_while_servers_are_founded(tmp_path: Path) -> None:
     """Before all founders are named; not with a founder too many at once."""
     whole, path = ByHand(3), tmp_path / "trace.ndjson"
-    lines, second = whole.lines, next(i for i, line in enumerate(whole.lines) if line["event"].get("prop", {}).get("cc", {}).get("newconf") == ["1", "2"])
+    lines, second = (
+        whole.lines,
+        next(
+            i
+            for i, line in enumerate(whole.lines)
+            if line["event"].get("prop", {}).get("cc", {}).get("newconf") == ["1", "2"]
+        ),
+    )
     for count in range(1, len(lines) + 1):
         whole.lines = lines[:count]
         assert check_trace(whole.write(path), "etcd").verdict == "valid", count
     lines[second]["event"]["prop"]["cc"]["newconf"] = ["1", "2", "3"]
     # A log of that length is taken for no number of founders.
-    lines[second]["event"].update(log=1 << 24, state={**lines[second]["event"]["state"], "commit": 1 << 24})
+    lines[second]["event"].update(
+        log=1 << 24, state={**lines[second]["event"]["state"], "commit": 1 << 24}
+    )
     for count in (second + 1, len(lines)):
         whole.lines = lines[:count]
         invalid_line = check_trace(whole.write(path), "etcd").invalid_line

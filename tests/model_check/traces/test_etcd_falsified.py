@@ -9,7 +9,12 @@ from pathlib import Path
 import pytest
 
 from model_check.traces.validate import check_trace
-from tests.model_check.traces.falsified_traces import falsifications, may_be_a_behaviour, read_lines, write_lines
+from tests.model_check.traces.falsified_traces import (
+    falsifications,
+    may_be_a_behaviour,
+    read_lines,
+    write_lines,
+)
 
 DATA = Path(__file__).parents[2] / "data" / "etcd"
 GOOD = sorted(p for p in DATA.glob("*.gz") if not p.name.startswith("bad-"))
@@ -28,7 +33,9 @@ def verdicts(path: Path, count: int, tmp_path: Path) -> Counter[str]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("path", [p for p in GOOD if p.stat().st_size < 5_000], ids=lambda p: p.name)
+@pytest.mark.parametrize(
+    "path", [p for p in GOOD if p.stat().st_size < 5_000], ids=lambda p: p.name
+)
 def test_what_is_falsified_is_refused(path: Path, tmp_path: Path) -> None:
     assert verdicts(path, 12, tmp_path)["invalid"] > 0
 

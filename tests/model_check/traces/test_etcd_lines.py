@@ -103,15 +103,30 @@ def test_a_wrong_field_is_named(field: str, value: object, fault: str, tmp_path:
 @pytest.mark.parametrize(
     ("line", "fault"),
     [
-        (json.dumps(GOOD)[:-9], "the line is not a JSON object; write one complete object in each line"),
+        (
+            json.dumps(GOOD)[:-9],
+            "the line is not a JSON object; write one complete object in each line",
+        ),
         (json.dumps(GOOD) + "}", "is not a JSON object"),
-        (json.dumps(GOOD).replace('"log": 3', '"log": 3, "log": 4'), '"log" appears twice in one object'),
+        (
+            json.dumps(GOOD).replace('"log": 3', '"log": 3, "log": 4'),
+            '"log" appears twice in one object',
+        ),
         (json.dumps(GOOD).replace('"log": 3', '"log": NaN'), "NaN is not a number in JSON"),
-        (json.dumps(GOOD).replace('"log": 3', '"log": -Infinity'), "-Infinity is not a number in JSON"),
+        (
+            json.dumps(GOOD).replace('"log": 3', '"log": -Infinity'),
+            "-Infinity is not a number in JSON",
+        ),
         (json.dumps(GOOD).replace('"log": 3', '"log": ' + "9" * 5000), "is not a JSON object"),
-        ('{"tag": "trace", "event": ' + "[" * 100_000 + "]" * 100_000 + "}", "is not a JSON object"),
+        (
+            '{"tag": "trace", "event": ' + "[" * 100_000 + "]" * 100_000 + "}",
+            "is not a JSON object",
+        ),
         ('{"tag": "trace", "event": 1}', "event must be an object; got 1"),
-        ('{"tag": "trace", ' + ",".join(f'"{i}": "trace"' for i in range(50_000)) + ',"0": 1}', '"0" appears twice in one object'),
+        (
+            '{"tag": "trace", ' + ",".join(f'"{i}": "trace"' for i in range(50_000)) + ',"0": 1}',
+            '"0" appears twice in one object',
+        ),
         (b'{"tag": "trace", \xff}', "the line is not UTF-8 text"),
         ("x" * (LONGEST_LINE + 1), "is longer than"),
     ],
@@ -125,14 +140,24 @@ def test_a_line_that_cannot_be_read_is_named(line: str | bytes, fault: str, tmp_
 
 
 def test_the_line_with_one_server_too_many_is_named(tmp_path: Path) -> None:
-    lines = [changed("conf", [[str(n) for n in nodes], []]) for nodes in (range(1, MOST_NODES + 1), [MOST_NODES + 1])]
-    with pytest.raises(InputError, match=r"lines.ndjson:2: event names one node too many: a trace can have at most 128 nodes"):
+    lines = [
+        changed("conf", [[str(n) for n in nodes], []])
+        for nodes in (range(1, MOST_NODES + 1), [MOST_NODES + 1])
+    ]
+    with pytest.raises(
+        InputError,
+        match=r"lines.ndjson:2: event names one node too many: a trace can have at most 128 nodes",
+    ):
         read("\n".join(lines), tmp_path)
 
 
 def test_a_line_of_a_hundred_million_bytes_is_not_kept(tmp_path: Path) -> None:
     with pytest.raises(InputError, match="is longer than"):
-        read(gzip.compress(b'{"tag": "trace", "event": "' + b"x" * 100_000_000, 1), tmp_path, "lines.ndjson.gz")
+        read(
+            gzip.compress(b'{"tag": "trace", "event": "' + b"x" * 100_000_000, 1),
+            tmp_path,
+            "lines.ndjson.gz",
+        )
 
 
 def test_a_damaged_archive_is_said_to_be_one(tmp_path: Path) -> None:
@@ -144,18 +169,37 @@ JUNK = st.one_of(
     st.none(), st.booleans(), st.integers(), st.integers(0, 12), st.sampled_from([2**40, 2**63 - 1, 2**64]), st.floats(), st.text(max_size=5),
     st.sampled_from(["0", "1", "9", "Ready", "InitState", "StateLeader", "MsgSnap"]), st.lists(st.text(max_size=2), max_size=3), st.just({}),
 )  # fmt: skip
-REAL = gzip.decompress((Path(__file__).parents[2] / "data" / "etcd" / "bad-vote-lost-at-restart-line93.ndjson.gz").read_bytes()).decode().splitlines()
+REAL = (
+    gzip.decompress(
+        (
+            Path(__file__).parents[2]
+            / "data"
+            / "etcd"
+            / "bad-vote-lost-at-restart-line93.ndjson.gz"
+        ).read_bytes()
+    )
+    .decode()
+    .splitlines()
+)
 
 
 def places(value: Any, path: tuple[Any, ...] = ()) -> list[tuple[Any, ...]]:
     """The paths to all values within a JSON value."""
-    inner = value.items() if isinstance(value, dict) else enumerate(value) if isinstance(value, list) else ()
+    inner = (
+        value.items()
+        if isinstance(value, dict)
+        else enumerate(value)
+        if isinstance(value, list)
+        else ()
+    )
     return [path, *(found for key, item in inner for found in places(item, (*path, key)))]
 
 
 @settings(max_examples=80, deadline=None)
 @given(data=st.data())
-def test_whatever_stands_anywhere_in_a_line_there_is_a_verdict_or_a_trace_error(data: st.DataObject, tmp_path_factory: pytest.TempPathFactory) -> None:
+def test_whatever_stands_anywhere_in_a_line_there_is_a_verdict_or_a_trace_error(
+    data: st.DataObject, tmp_path_factory: pytest.TempPathFactory
+) -> None:
     lines = [json.loads(line) for line in REAL[:60]]
     line = data.draw(st.sampled_from(lines))
     *outer, last = data.draw(st.sampled_from([p for p in places(line) if p]))
@@ -170,7 +214,9 @@ def test_whatever_stands_anywhere_in_a_line_there_is_a_verdict_or_a_trace_error(
 
 @settings(max_examples=100, deadline=None)
 @given(junk=st.binary(max_size=300), whole=st.booleans())
-def test_whatever_bytes_a_file_holds_are_events_or_a_trace_error(junk: bytes, whole: bool, tmp_path_factory: pytest.TempPathFactory) -> None:
+def test_whatever_bytes_a_file_holds_are_events_or_a_trace_error(
+    junk: bytes, whole: bool, tmp_path_factory: pytest.TempPathFactory
+) -> None:
     path = tmp_path_factory.getbasetemp() / ("bytes.ndjson" if whole else "bytes.ndjson.gz")
     path.write_bytes(b'{"tag": "trace", ' + junk if whole else junk)
     with contextlib.suppress(InputError), at_its_place(path):

@@ -40,14 +40,23 @@ def lines_of_text(path: Path) -> list[dict[str, Any]]:
 @pytest.mark.parametrize("path", GOOD, ids=lambda p: p.name)
 def test_a_correct_run_is_explained(path: Path) -> None:
     result = check_trace(path, "etcd")
-    assert (result.verdict, result.valid_events, result.invalid_line) == ("valid", result.events, None)
+    assert (result.verdict, result.valid_events, result.invalid_line) == (
+        "valid",
+        result.events,
+        None,
+    )
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("path", [*GOOD, *BAD], ids=lambda p: p.name)
-def test_what_is_explained_so_far_does_not_hang_on_what_comes_after(path: Path, tmp_path: Path) -> None:
+def test_what_is_explained_so_far_does_not_hang_on_what_comes_after(
+    path: Path, tmp_path: Path
+) -> None:
     """A trace may end anywhere: before the line that shows a mistake, it is a correct one."""
-    lines, file = gzip.decompress(path.read_bytes()).splitlines(keepends=True), tmp_path / "begun.ndjson"
+    lines, file = (
+        gzip.decompress(path.read_bytes()).splitlines(keepends=True),
+        tmp_path / "begun.ndjson",
+    )
     shows = re.search(r"line(\d+)", path.name) if path in BAD else None
     last = int(shows[1]) - 1 if shows else len(lines) - 1
     for count in (*random.Random(path.name).sample(range(1, last), 15), last):
@@ -63,7 +72,10 @@ def test_a_planted_mistake_is_refused_at_the_line_that_shows_it(path: Path) -> N
     assert result.invalid_line.line == int(re.search(r"line(\d+)", path.name)[1])
 
 
-@pytest.mark.skipif(not EXAMPLE.exists(), reason="gzip tla/example.ndjson of etcd-io/raft to ../shared/data/etcd-raft-example.ndjson.gz")
+@pytest.mark.skipif(
+    not EXAMPLE.exists(),
+    reason="gzip tla/example.ndjson of etcd-io/raft to ../shared/data/etcd-raft-example.ndjson.gz",
+)
 def test_the_librarys_own_example_is_explained_in_time() -> None:
     result = check_trace(EXAMPLE, "etcd")
     assert (result.verdict, result.events) == ("valid", 4888)
@@ -92,13 +104,19 @@ def test_the_reason_says_what_the_node_did(mistake: str) -> None:
 
 
 def test_a_message_that_nobody_sent_is_compared_with_the_nearest_send(tmp_path: Path) -> None:
-    path, line = falsified_line(DATA / "crash-1.ndjson.gz", "ReceiveAppendEntriesResponse", {"msg.index": lambda i: i + 3}, tmp_path)
+    path, line = falsified_line(
+        DATA / "crash-1.ndjson.gz",
+        "ReceiveAppendEntriesResponse",
+        {"msg.index": lambda i: i + 3},
+        tmp_path,
+    )
     invalid_line = check_trace(path, "etcd").invalid_line
     assert invalid_line is not None
     m = lines_of_text(path)[line - 1]["event"]["msg"]
     sent = f"node {m['from']} never sent this MsgAppResp to node {m['to']} before line {line}"
     assert re.fullmatch(
-        rf"no matching send: {sent}. The nearest send, line \d+, has index {m['index'] - 3}; this line has index {m['index']}", invalid_line.reason.why
+        rf"no matching send: {sent}. The nearest send, line \d+, has index {m['index'] - 3}; this line has index {m['index']}",
+        invalid_line.reason.why,
     )
 
 
@@ -118,7 +136,9 @@ def test_a_message_that_nobody_sent_is_compared_with_the_nearest_send(tmp_path: 
     ],
     ids=lambda v: v if isinstance(v, str) else ",".join(v),
 )
-def test_a_falsified_line_is_refused_there(event: str, change: dict[str, object], tmp_path: Path) -> None:
+def test_a_falsified_line_is_refused_there(
+    event: str, change: dict[str, object], tmp_path: Path
+) -> None:
     path, line = falsified_line(DATA / "crash-1.ndjson.gz", event, change, tmp_path)
     result = check_trace(path, "etcd")
     assert result.verdict == "invalid"
@@ -126,7 +146,9 @@ def test_a_falsified_line_is_refused_there(event: str, change: dict[str, object]
     assert result.invalid_line.line == line
 
 
-def test_the_command_says_what_departs_and_writes_it_down(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_command_says_what_departs_and_writes_it_down(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     written = tmp_path / "verdicts.json"
     bad = next(p for p in BAD if "commit-minority" in p.name)
     assert run(["trace", "validate", str(GOOD[0]), str(bad), "--json", str(written)]) == 1
@@ -135,8 +157,25 @@ def test_the_command_says_what_departs_and_writes_it_down(tmp_path: Path, capsys
     assert "guard: is_majority(members, config.incoming), spec/etcd_raft/nodes.py:" in shown
     first, second = json.loads(written.read_text())
     assert (first["verdict"], first["line"]) == ("valid", None)
-    assert (second["verdict"], second["line"], second["action"]) == ("invalid", 276, "advance_commit")
-    own = {"file", "verdict", "events", "valid_events", "line", "reason", "rule", "action", "conjunct", "cut_off_line", "monitor", "seconds"}
+    assert (second["verdict"], second["line"], second["action"]) == (
+        "invalid",
+        276,
+        "advance_commit",
+    )
+    own = {
+        "file",
+        "verdict",
+        "events",
+        "valid_events",
+        "line",
+        "reason",
+        "rule",
+        "action",
+        "conjunct",
+        "cut_off_line",
+        "monitor",
+        "seconds",
+    }
     assert set(second) == own | {"caveats", "skipped", "explained", "version", "format_version"}
 
 
@@ -146,22 +185,31 @@ def test_the_command_says_what_departs_and_writes_it_down(tmp_path: Path, capsys
         ('{"tag":"trace","event":{"name":"Nonsense"}}', "event.name"),
         ('{"tag":"trace","event":', "not a JSON object"),
         ('{"tag":"trace"}', "event"),
-        ('{"tag":"trace","event":{"name":"Ready","state":{"term":-1,"vote":"0","commit":0},"conf":[[],[]],"nid":"1"}}', "event.state.term"),
+        (
+            '{"tag":"trace","event":{"name":"Ready","state":{"term":-1,"vote":"0","commit":0},"conf":[[],[]],"nid":"1"}}',
+            "event.state.term",
+        ),
         ("plain words\n", "the first line must be a header"),
     ],
 )
-def test_what_is_no_trace_is_an_error_that_names_the_field(text: str, named: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_what_is_no_trace_is_an_error_that_names_the_field(
+    text: str, named: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     path = tmp_path / "broken.ndjson"
     path.write_text(text)
     assert run(["trace", "validate", str(path)]) == 2
     assert named in capsys.readouterr().err
 
 
-def test_what_is_no_trace_hinders_no_other_verdict(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_what_is_no_trace_hinders_no_other_verdict(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     broken, written = tmp_path / "broken.ndjson", tmp_path / "verdicts.json"
     broken.write_text("plain words\n")
     bad = next(p for p in BAD if "commit-minority" in p.name)
-    assert run(["trace", "validate", str(broken), str(GOOD[0]), str(bad), "--json", str(written)]) == 2
+    assert (
+        run(["trace", "validate", str(broken), str(GOOD[0]), str(bad), "--json", str(written)]) == 2
+    )
     assert "build it with `-tags with_tla`" in capsys.readouterr().err
     assert [found["verdict"] for found in json.loads(written.read_text())] == ["valid", "invalid"]
 
@@ -174,7 +222,9 @@ def test_a_pipe_is_read_like_a_file(tmp_path: Path, capsys: pytest.CaptureFixtur
     assert "INVALID  at line 289" in capsys.readouterr().out
 
 
-def test_without_leave_to_go_back_the_verdict_is_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_without_leave_to_go_back_the_verdict_is_inconclusive(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     """What a crash had left is then not tried otherwise, so nothing is said of the line."""
     monkeypatch.setattr(etcd, "MOST_RETRIES", 0)
     result = check_trace(DATA / "bad-snapshot-uncommitted-line1460.ndjson.gz", "etcd")
@@ -200,7 +250,9 @@ def test_what_a_refused_way_has_done_is_undone(monkeypatch: pytest.MonkeyPatch) 
     assert check_trace(DATA / "crash-1.ndjson.gz", "etcd").verdict == "valid"
 
 
-def test_a_search_that_blames_nothing_refuses_what_can_be_explained(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_search_that_blames_nothing_refuses_what_can_be_explained(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     """What is likelier at a choice of this trace is wrong; that a later line depends on it must not be lost."""
     monkeypatch.setattr(etcd.TraceChecker, "_depends_on", lambda *_: frozenset())
     assert check_trace(DATA / "rejectconf+learner-9100273.ndjson.gz", "etcd").verdict == "invalid"

@@ -15,7 +15,22 @@ from model_check.traces.etcd.usual_lines import UsualLines
 
 TRACE = Path(__file__).parents[2] / "data/etcd/rejectconf+learner-9100273.ndjson.gz"
 LINES = gzip.decompress(TRACE.read_bytes()).decode().splitlines()
-PIECES = ["", "0", "00", "9" * 19, "-1", "1.0", "null", '"', ",", "}", "]", "tag", "Ready", "MsgApp"]
+PIECES = [
+    "",
+    "0",
+    "00",
+    "9" * 19,
+    "-1",
+    "1.0",
+    "null",
+    '"',
+    ",",
+    "}",
+    "]",
+    "tag",
+    "Ready",
+    "MsgApp",
+]
 
 
 def read(lines, quickly=None):
@@ -40,6 +55,8 @@ def test_a_changed_line_gets_the_same_event_or_error(seed):
     by_name = {json.loads(line)["event"]["name"]: line for line in LINES[seed::3]}
     for _ in range(500):
         parts = re.findall(r"\w+|\W", dice.choice([*by_name.values()]))
-        parts[dice.randrange(len(parts))] = dice.choice([*PIECES, *by_name, *dice.sample(parts, 20)])
+        parts[dice.randrange(len(parts))] = dice.choice(
+            [*PIECES, *by_name, *dice.sample(parts, 20)]
+        )
         lines = [LINES[0], "".join(parts), LINES[1]]
         assert read(lines, UsualLines().event) == read(lines), lines[1]

@@ -14,7 +14,15 @@ import pytest
 from model_check.behaviour.input_lines import BadLine
 from model_check.traces.ionian.checker import TraceChecker
 from model_check.traces.ionian.given_disks import given_disks
-from model_check.traces.ionian.lines import EVENTS, MESSAGES, STATE_FIELDS, WITH_MESSAGE, WITH_STATE, read_header, read_lines
+from model_check.traces.ionian.lines import (
+    EVENTS,
+    MESSAGES,
+    STATE_FIELDS,
+    WITH_MESSAGE,
+    WITH_STATE,
+    read_header,
+    read_lines,
+)
 from tests.model_check.traces.ionian_traces import eventful
 
 IGNORED = "whoever receives a message may ignore it"
@@ -86,9 +94,18 @@ def _other(value: Any) -> list[Any]:
             return [event for event in EVENTS if event != value]
         case list() if value and isinstance(value[0], list):
             (term, command), *rest = value
-            return [rest, [[term + 1, command], *rest], [[term, command + "!"], *rest], [*value, value[-1]]]
+            return [
+                rest,
+                [[term + 1, command], *rest],
+                [[term, command + "!"], *rest],
+                [*value, value[-1]],
+            ]
         case list():
-            return [value[1:], [value[0] + 1, *value[1:]], [*value, value[-1]]] if value else [[[1, "made up"]]]
+            return (
+                [value[1:], [value[0] + 1, *value[1:]], [*value, value[-1]]]
+                if value
+                else [[[1, "made up"]]]
+            )
     raise AssertionError(value)
 
 
@@ -107,7 +124,11 @@ def _fields() -> dict[str, list[int]]:
 
 def _spread(places: list[int], count: int) -> list[int]:
     """So many of them, at most, spread over the run."""
-    return places if len(places) <= count else [places[(2 * i + 1) * len(places) // (2 * count + 3)] for i in range(count)]
+    return (
+        places
+        if len(places) <= count
+        else [places[(2 * i + 1) * len(places) // (2 * count + 3)] for i in range(count)]
+    )
 
 
 def _falsified(at: int, name: str) -> Iterator[tuple[Any, list[str]]]:
@@ -133,25 +154,42 @@ def _verdict(lines: list[str]) -> str:
     try:
         header = read_header(1, lines[0])
         given = given_disks(header, read_lines(header, enumerate(lines[1:], 2)))
-        _, (verdict, _, _) = TraceChecker(header, given).check(read_lines(header, enumerate(lines[1:], 2)))
+        _, (verdict, _, _) = TraceChecker(header, given).check(
+            read_lines(header, enumerate(lines[1:], 2))
+        )
     except BadLine:
         return "error"
     return verdict
 
 
 def test_every_field_of_every_kind_is_in_the_run() -> None:
-    of_lines = {event: {"event", "node", *(STATE_FIELDS if event in WITH_STATE else ())} for event in EVENTS}
+    of_lines = {
+        event: {"event", "node", *(STATE_FIELDS if event in WITH_STATE else ())} for event in EVENTS
+    }
     for event, names in of_lines.items():
         for kind, fields in MESSAGES.items() if event in WITH_MESSAGE else [("", {})]:
-            wanted = names | {f"message.{name}" for name in (("kind", "from", "to", "term", *fields) if kind else ())}
-            assert wanted <= {name.split(": ")[1] for name in _fields() if name.startswith(f"{event} {kind}".strip() + ":")}
+            wanted = names | {
+                f"message.{name}"
+                for name in (("kind", "from", "to", "term", *fields) if kind else ())
+            }
+            assert wanted <= {
+                name.split(": ")[1]
+                for name in _fields()
+                if name.startswith(f"{event} {kind}".strip() + ":")
+            }
     assert {"step: entries", "receive vote_reply: entries"} <= _fields().keys()
 
 
 def _unnoticed(name: str, count: int, values: int) -> tuple[list[tuple[int, Any]], int]:
     """The lines at which, and the values with which, a falsified field is not noticed; and how many were tried."""
-    tried = [(at, value, _verdict(lines)) for at in _spread(_fields()[name], count) for value, lines in islice(_falsified(at, name.split(": ")[1]), values)]
-    return [(at, value) for at, value, verdict in tried if verdict not in ("invalid", "error")], len(tried)
+    tried = [
+        (at, value, _verdict(lines))
+        for at in _spread(_fields()[name], count)
+        for value, lines in islice(_falsified(at, name.split(": ")[1]), values)
+    ]
+    return [
+        (at, value) for at, value, verdict in tried if verdict not in ("invalid", "error")
+    ], len(tried)
 
 
 @pytest.mark.slow
@@ -162,12 +200,20 @@ def test_a_falsified_field_is_refused() -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("kind", [e for e in EVENTS if e != "send"] + [f"{e} {kind}" for e in WITH_MESSAGE for kind in MESSAGES])
+@pytest.mark.parametrize(
+    "kind",
+    [e for e in EVENTS if e != "send"] + [f"{e} {kind}" for e in WITH_MESSAGE for kind in MESSAGES],
+)
 def test_falsified_fields_are_refused_all_over_the_run(kind: str) -> None:
     """Those of the table, too, but for a few places and values."""
     for name in (name for name in _fields() if name.startswith(f"{kind}:")):
         unnoticed, tried = _unnoticed(name, count=12, values=4)
         if name == REFUSAL:
-            assert {value for _, value in unnoticed} == {False}, "any acknowledgement may be a refusal instead, and no refusal an acknowledgement"
+            assert {value for _, value in unnoticed} == {False}, (
+                "any acknowledgement may be a refusal instead, and no refusal an acknowledgement"
+            )
         else:
-            assert not unnoticed or (name in CORRECT_OTHERWISE and 2 * len(unnoticed) < tried), (name, unnoticed)
+            assert not unnoticed or (name in CORRECT_OTHERWISE and 2 * len(unnoticed) < tried), (
+                name,
+                unnoticed,
+            )

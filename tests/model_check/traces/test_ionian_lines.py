@@ -19,7 +19,21 @@ from hypothesis import strategies as st
 from ionian.cli.main import run
 from model_check.behaviour.input_lines import InputError
 from model_check.traces.validate import check_trace
-from tests.model_check.traces.ionian_traces import ASKED, ELECTION, HEADER, LEADS, LOGGED, REPLICATION, STARTS, call, message, receive, send, start, step
+from tests.model_check.traces.ionian_traces import (
+    ASKED,
+    ELECTION,
+    HEADER,
+    LEADS,
+    LOGGED,
+    REPLICATION,
+    STARTS,
+    call,
+    message,
+    receive,
+    send,
+    start,
+    step,
+)
 
 NAMES = "1: nodes must be a list of 1 to 15 different names. A name is a number below 2⁶⁴, or a text of 1 to 300 printable characters"
 HEADER_TO_COPY = """1: the first line must be a header. Copy this one, and put in the names of your nodes:
@@ -66,7 +80,10 @@ def test_a_byte_order_mark_is_passed_over(tmp_path: Path) -> None:
         ({**HEADER, "nodes": [1, -1]}, NAMES),
         ({**HEADER, "nodes": [1, 1 << 64]}, NAMES),
         ({**HEADER, "writes\x1b": 0}, r'1: unknown field "writes\u001b"; did you mean `writes`?'),
-        ({**HEADER, "writes": "sometimes"}, '1: writes must be one of logged, at once; got "sometimes"'),
+        (
+            {**HEADER, "writes": "sometimes"},
+            '1: writes must be one of logged, at once; got "sometimes"',
+        ),
         ({**HEADER, "write": "logged"}, '1: unknown field "write"; did you mean `writes`?'),
     ],
 )
@@ -90,13 +107,19 @@ VOTE, CALLED = receive(ASKED), send(call("b", [[1, "x"]]))
     ("line", "message"),
     [
         ({}, "event is missing; it must be text"),
-        ({**STARTS[0], "event": "begin"}, 'event must be one of start, receive, step, send, write, written; got "begin"'),
+        (
+            {**STARTS[0], "event": "begin"},
+            'event must be one of start, receive, step, send, write, written; got "begin"',
+        ),
         ({"event": "write", "node": "a"}, 'event "write" needs "writes": "logged" in the header'),
         (without(STARTS[0], "node"), "node is missing; it must be a node from the header"),
         (start("d"), 'node must be a node from the header; got "d"'),
         (start(["a"]), 'node must be a node from the header; got ["a"]'),
         (start(1), "node must be a node from the header; got 1"),
-        (without(STARTS[0], "voted_for"), "voted_for is missing; it must be a node from the header, or null"),
+        (
+            without(STARTS[0], "voted_for"),
+            "voted_for is missing; it must be a node from the header, or null",
+        ),
         (step("a", voted_for=-1), "voted_for must be a node from the header, or null; got -1"),
         (step("a", term=-1), "term must be from 0 to 2⁶³ - 1; got -1"),
         (
@@ -107,25 +130,52 @@ VOTE, CALLED = receive(ASKED), send(call("b", [[1, "x"]]))
         (step("a", term=1 << 40), "term must be below 2⁴⁰; got 1099511627776"),
         (step("a", term=1.5), "term must be a number; got 1.5"),
         (step("a", term=True), "term must be a number; got true"),
-        (step("a", role="Leaders"), 'role must be one of follower, candidate, leader; got "Leaders"'),
+        (
+            step("a", role="Leaders"),
+            'role must be one of follower, candidate, leader; got "Leaders"',
+        ),
         (without(STARTS[0], "last_log_index"), "last_log_index is missing; it must be a number"),
         (step("a", commit_index="O"), 'commit_index must be a number; got "O"'),
         (step("a", snapshot_index="O"), 'snapshot_index must be a number; got "O"'),
         (step("a", commitIndex=0), 'unknown field "commitIndex"; did you mean `commit_index`?'),
         (step("a", message=ASKED), 'unknown field "message"; put your own data into `note`'),
-        (step("a", entries=[[1]]), 'entries must be a list of terms or of [term, "command"] pairs; got [1] in it'),
-        (step("a", entries=[0]), 'entries must be a list of terms or of [term, "command"] pairs; got 0 in it'),
-        (step("a", entries=[[1, 2]]), 'entries must be a list of terms or of [term, "command"] pairs; got [1, 2] in it'),
+        (
+            step("a", entries=[[1]]),
+            'entries must be a list of terms or of [term, "command"] pairs; got [1] in it',
+        ),
+        (
+            step("a", entries=[0]),
+            'entries must be a list of terms or of [term, "command"] pairs; got 0 in it',
+        ),
+        (
+            step("a", entries=[[1, 2]]),
+            'entries must be a list of terms or of [term, "command"] pairs; got [1, 2] in it',
+        ),
         (step("a", entries="x"), 'entries must be a list; got "x"'),
         (without(VOTE, "message"), "message is missing; it must be an object"),
-        (with_message(VOTE, kind="vote"), 'message.kind must be one of request_vote, vote_reply, append_entries, append_reply, install_snapshot; got "vote"'),
+        (
+            with_message(VOTE, kind="vote"),
+            'message.kind must be one of request_vote, vote_reply, append_entries, append_reply, install_snapshot; got "vote"',
+        ),
         (with_message(VOTE, to="c"), 'message.to must be the node of this line, "b"'),
         (with_message(CALLED, **{"from": "c"}), 'message.from must be the node of this line, "a"'),
-        (with_message(VOTE, **{"from": "b"}), 'message.to must be another node than the sender; got "b"'),
-        (with_message(VOTE, **{"from": None}), "message.from must be a node from the header; got null"),
+        (
+            with_message(VOTE, **{"from": "b"}),
+            'message.to must be another node than the sender; got "b"',
+        ),
+        (
+            with_message(VOTE, **{"from": None}),
+            "message.from must be a node from the header; got null",
+        ),
         (with_message(VOTE, term=None), "message.term must be a number; got null"),
-        (with_message(VOTE, last_log_term=1 << 62), "message.last_log_term must be below 2⁴⁰; got 4611686018427387904"),
-        (with_message(VOTE, prev_log_index=1), 'unknown field "message.prev_log_index"; did you mean `last_log_index`?'),
+        (
+            with_message(VOTE, last_log_term=1 << 62),
+            "message.last_log_term must be below 2⁴⁰; got 4611686018427387904",
+        ),
+        (
+            with_message(VOTE, prev_log_index=1),
+            'unknown field "message.prev_log_index"; did you mean `last_log_index`?',
+        ),
         (
             with_message(CALLED, entries=[[1, "x", 0]]),
             'message.entries must be a list of terms or of [term, "command"] pairs; got [1, "x", 0] in it',
@@ -152,17 +202,35 @@ def test_what_a_start_cannot_show(tmp_path: Path) -> None:
         (lines(HEADER) + '{"note":' * 50_000, f"2: {NO_OBJECT}"),
         (lines(HEADER) + f'{{"event":"step","term":{"9" * 10_000}}}', f"2: {NO_OBJECT}"),
         (lines(HEADER) + "[1]", " no events found, only a header and 1 other line, from line 2"),
-        (lines(HEADER).encode() + b'{"event": "start", "note": "\xff\xfe"}', "2: the line is not UTF-8 text"),
+        (
+            lines(HEADER).encode() + b'{"event": "start", "note": "\xff\xfe"}',
+            "2: the line is not UTF-8 text",
+        ),
     ],
-    ids=["empty", "words", "cut off", "deep list", "deep object", "huge number", "no object", "no text"],
+    ids=[
+        "empty",
+        "words",
+        "cut off",
+        "deep list",
+        "deep object",
+        "huge number",
+        "no object",
+        "no text",
+    ],
 )
 def test_hostile_files(text: str | bytes, message: str, tmp_path: Path) -> None:
     assert refused_with(text, tmp_path) == message
 
 
 @pytest.mark.parametrize("suffix", ["ndjson", "ndjson.gz"])
-@pytest.mark.parametrize("half", [b'{"event": "sta', b'{"event": "step", "note": "\xc3', b"{"], ids=["word", "character", "brace"])
-def test_half_a_line_at_the_end_is_left_out(half: bytes, suffix: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+@pytest.mark.parametrize(
+    "half",
+    [b'{"event": "sta', b'{"event": "step", "note": "\xc3', b"{"],
+    ids=["word", "character", "brace"],
+)
+def test_half_a_line_at_the_end_is_left_out(
+    half: bytes, suffix: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     """A killed process leaves one. The lines before it decide, and the verdict names it."""
     path = tmp_path / f"killed.{suffix}"
     for trace, status in ((STARTS, 0), ([*STARTS, step("a", role="leader")], 1)):
@@ -170,13 +238,22 @@ def test_half_a_line_at_the_end_is_left_out(half: bytes, suffix: str, tmp_path: 
         path.write_bytes(gzip.compress(text) if suffix.endswith("gz") else text)
         assert run(["trace", "validate", str(path)]) == status
         assert check_trace(path).to_json()["cut_off_line"] == len(trace) + 2
-        assert ("3 events match the spec; line 5 is cut off and was not checked" in capsys.readouterr().out) is (status == 0)
+        assert (
+            "3 events match the spec; line 5 is cut off and was not checked"
+            in capsys.readouterr().out
+        ) is (status == 0)
 
 
-def test_a_compressed_file_without_its_end_is_never_valid(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_compressed_file_without_its_end_is_never_valid(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     """The bug may be in the part that is missing. A bug in the part that is there is reported."""
     path = tmp_path / "cut.ndjson.gz"
-    for trace, command, status in ((STARTS, "validate", 2), (STARTS, "merge", 2), ([*STARTS, step("a", role="leader")], "validate", 1)):
+    for trace, command, status in (
+        (STARTS, "validate", 2),
+        (STARTS, "merge", 2),
+        ([*STARTS, step("a", role="leader")], "validate", 1),
+    ):
         path.write_bytes(gzip.compress(lines(HEADER, *trace).encode())[:-8])
         assert run(["trace", command, str(path)]) == status
         assert ("ends too early" in capsys.readouterr().err) is (status == 2)
@@ -190,8 +267,12 @@ def test_a_whole_last_line_without_a_newline_is_checked(tmp_path: Path) -> None:
     assert refused_with(text + "}", tmp_path) == f"4: {NO_OBJECT}"
 
 
-@pytest.mark.parametrize("first", ["", lines(*STARTS), '{"format": "ion'], ids=["empty", "no header", "half a header"])
-def test_without_a_header_the_one_to_copy_comes_first(first: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+@pytest.mark.parametrize(
+    "first", ["", lines(*STARTS), '{"format": "ion'], ids=["empty", "no header", "half a header"]
+)
+def test_without_a_header_the_one_to_copy_comes_first(
+    first: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     path = tmp_path / "t.ndjson"
     path.write_text(first)
     assert run(["trace", "validate", str(path)]) == 2
@@ -203,7 +284,13 @@ def test_null_is_an_empty_list_or_an_optional_field_left_out(tmp_path: Path) -> 
     heartbeat = call("b", None)  # type: ignore[arg-type]  # null on purpose
     path = tmp_path / "t.ndjson"
     path.write_text(
-        lines(HEADER, *ELECTION, step("a", **LEADS, entries=None) | {"snapshot_index": None}, send(heartbeat), receive(call("b", []), **VOTED_FOR_A))
+        lines(
+            HEADER,
+            *ELECTION,
+            step("a", **LEADS, entries=None) | {"snapshot_index": None},
+            send(heartbeat),
+            receive(call("b", []), **VOTED_FOR_A),
+        )
     )
     assert check_trace(path).verdict == "valid"
 
@@ -237,7 +324,12 @@ def test_the_largest_cluster_is_checked_in_time(tmp_path: Path) -> None:
     for i in range(1, 8):
         asked = message("request_vote", "s0", f"s{i}", 1, last_log_index=0, last_log_term=0)
         voted = message("vote_reply", f"s{i}", "s0", 1, vote_granted=True)
-        trace += [send(asked), receive(asked, **lead), send(voted), receive(voted, **lead, role="leader" if i == 7 else "candidate")]
+        trace += [
+            send(asked),
+            receive(asked, **lead),
+            send(voted),
+            receive(voted, **lead, role="leader" if i == 7 else "candidate"),
+        ]
     path = tmp_path / "large.ndjson"
     path.write_text(lines(*trace))
     begun = time.process_time()
@@ -259,7 +351,9 @@ def test_lines_after_the_refused_one_are_read_all_the_same(tmp_path: Path) -> No
     assert refused_with(broken, tmp_path) == f"14: {NO_OBJECT}"
 
 
-def test_the_command_names_file_line_and_field(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_command_names_file_line_and_field(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     path = tmp_path / "broken.ndjson"
     path.write_text(lines(HEADER, *STARTS, step("a", term=-1)))
     assert run(["trace", "validate", str(path)]) == 2
@@ -270,13 +364,26 @@ def test_the_command_names_file_line_and_field(tmp_path: Path, capsys: pytest.Ca
 
 
 def objects() -> st.SearchStrategy[Any]:
-    leaves = st.none() | st.booleans() | st.integers(-2, 3) | st.sampled_from([1 << 40, 10**30, 0.5, "a", "b", "x", "leader", "start"])
-    return st.recursive(leaves, lambda inner: st.lists(inner, max_size=3) | st.dictionaries(st.sampled_from(["term", "kind", "to", "x"]), inner, max_size=3))
+    leaves = (
+        st.none()
+        | st.booleans()
+        | st.integers(-2, 3)
+        | st.sampled_from([1 << 40, 10**30, 0.5, "a", "b", "x", "leader", "start"])
+    )
+    return st.recursive(
+        leaves,
+        lambda inner: (
+            st.lists(inner, max_size=3)
+            | st.dictionaries(st.sampled_from(["term", "kind", "to", "x"]), inner, max_size=3)
+        ),
+    )
 
 
 @settings(max_examples=50, deadline=None)
 @given(data=st.data())
-def test_whatever_a_line_holds_there_is_a_verdict_or_an_error(data: st.DataObject, tmp_path_factory: pytest.TempPathFactory) -> None:
+def test_whatever_a_line_holds_there_is_a_verdict_or_an_error(
+    data: st.DataObject, tmp_path_factory: pytest.TempPathFactory
+) -> None:
     trace = json.loads(json.dumps([data.draw(st.sampled_from([HEADER, LOGGED])), *REPLICATION]))
     line = trace[data.draw(st.integers(0, len(trace) - 1))]
     part = line["message"] if "message" in line and data.draw(st.booleans()) else line
@@ -289,9 +396,18 @@ def test_whatever_a_line_holds_there_is_a_verdict_or_an_error(data: st.DataObjec
 
 @settings(max_examples=50, deadline=None)
 @given(data=st.data())
-def test_whatever_the_order_of_lines_there_is_a_verdict(data: st.DataObject, tmp_path_factory: pytest.TempPathFactory) -> None:
+def test_whatever_the_order_of_lines_there_is_a_verdict(
+    data: st.DataObject, tmp_path_factory: pytest.TempPathFactory
+) -> None:
     writes = [{"event": event, "node": node} for event in ("write", "written") for node in "abc"]
-    trace = data.draw(st.lists(st.sampled_from([*REPLICATION, *writes, start("a", term=1, voted_for="a"), start("b", term=1)]), max_size=12))
+    trace = data.draw(
+        st.lists(
+            st.sampled_from(
+                [*REPLICATION, *writes, start("a", term=1, voted_for="a"), start("b", term=1)]
+            ),
+            max_size=12,
+        )
+    )
     path = tmp_path_factory.getbasetemp() / "shuffled.ndjson"
     path.write_text(lines(LOGGED, *STARTS, *trace))
     assert check_trace(path).verdict in ("valid", "invalid", "undecided")
@@ -300,6 +416,14 @@ def test_whatever_the_order_of_lines_there_is_a_verdict(data: st.DataObject, tmp
 @pytest.mark.long
 @pytest.mark.skipif(importlib.util.find_spec("atheris") is None, reason="needs pip install atheris")
 def test_the_fuzz_target_finds_nothing(tmp_path: Path) -> None:
-    command = [sys.executable, "-m", "tests.model_check.traces.fuzz_ionian", str(tmp_path), "-max_total_time=60"]
-    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=300, check=False)
+    command = [
+        sys.executable,
+        "-m",
+        "tests.model_check.traces.fuzz_ionian",
+        str(tmp_path),
+        "-max_total_time=60",
+    ]
+    done = subprocess.run(
+        command, cwd=ROOT, capture_output=True, text=True, timeout=300, check=False
+    )
     assert done.returncode == 0, done.stderr[-2_000:]

@@ -42,7 +42,11 @@ FOLLOWS = {"term": 1, "voted_for": "a"}
 def assert_explained(lines, tmp_path: Path) -> None:
     result = checked(lines, tmp_path)
     assert result.invalid_line is None, result.invalid_line
-    assert (result.verdict, result.valid_events, result.events) == ("valid", len(lines) - 1, len(lines) - 1)
+    assert (result.verdict, result.valid_events, result.events) == (
+        "valid",
+        len(lines) - 1,
+        len(lines) - 1,
+    )
 
 
 def assert_refused(lines, tmp_path: Path, *, line: int, action: str, conjunct: str) -> str:
@@ -50,7 +54,11 @@ def assert_refused(lines, tmp_path: Path, *, line: int, action: str, conjunct: s
     result = checked(lines, tmp_path)
     assert result.verdict == "invalid"
     assert result.invalid_line is not None
-    assert (result.invalid_line.line, result.invalid_line.reason.action, result.invalid_line.reason.conjunct) == (line, action, conjunct)
+    assert (
+        result.invalid_line.line,
+        result.invalid_line.reason.action,
+        result.invalid_line.reason.conjunct,
+    ) == (line, action, conjunct)
     assert (result.valid_events, result.events) == (line - 2, len(lines) - 1)
     return result.invalid_line.reason.why
 
@@ -66,7 +74,9 @@ def test_what_a_simulated_cluster_does_is_explained(seed: int, nodes: int, tmp_p
 @pytest.mark.long
 @pytest.mark.parametrize("nodes", [3, 5])
 @pytest.mark.parametrize("seed", range(60))
-def test_long_runs_of_simulated_clusters_are_explained(seed: int, nodes: int, tmp_path: Path) -> None:
+def test_long_runs_of_simulated_clusters_are_explained(
+    seed: int, nodes: int, tmp_path: Path
+) -> None:
     assert_explained(simulated(seed, nodes, milliseconds=5_000), tmp_path)
 
 
@@ -74,7 +84,14 @@ def test_an_eventful_run_has_everything_in_it_and_is_explained(tmp_path: Path) -
     lines, found = eventful(), Counter[str]()
     for line in map(json.loads, lines[1:]):
         m = line.get("message", {})
-        found.update([line["event"], m.get("kind"), f"vote_granted {m.get('vote_granted')}", f"success {m.get('success')}"])
+        found.update(
+            [
+                line["event"],
+                m.get("kind"),
+                f"vote_granted {m.get('vote_granted')}",
+                f"success {m.get('success')}",
+            ]
+        )
         found["restart"] += line["event"] == "start" and line["term"] > 0
         found["restart from a snapshot"] += line["event"] == "start" and line["snapshot_index"] > 0
     wanted = {"vote_granted False", "success False", "restart", "restart from a snapshot"}
@@ -92,13 +109,26 @@ def test_an_election_and_an_entry(tmp_path: Path) -> None:
 
 def test_messages_may_arrive_twice_late_or_never(tmp_path: Path) -> None:
     again = receive(FIRST, **FOLLOWS, **X)
-    assert_explained([HEADER, *REPLICATION, again, send(stored("b", 1)), again, receive(VOTED, **LEADS, **X, commit_index=1)], tmp_path)
+    assert_explained(
+        [
+            HEADER,
+            *REPLICATION,
+            again,
+            send(stored("b", 1)),
+            again,
+            receive(VOTED, **LEADS, **X, commit_index=1),
+        ],
+        tmp_path,
+    )
 
 
 def test_a_server_may_ignore_whatever_it_receives(tmp_path: Path) -> None:
     ignored = [receive(ASKED), receive(ASKED, term=1), receive(ASKED, **FOLLOWS)]
     assert_explained([HEADER, *ELECTION[:5], *ignored], tmp_path)
-    assert_explained([HEADER, *REPLICATION[:10], receive(FIRST, **FOLLOWS), receive(FIRST, **FOLLOWS, **X)], tmp_path)
+    assert_explained(
+        [HEADER, *REPLICATION[:10], receive(FIRST, **FOLLOWS), receive(FIRST, **FOLLOWS, **X)],
+        tmp_path,
+    )
 
 
 def test_several_steps_of_the_spec_in_one_line(tmp_path: Path) -> None:
@@ -154,20 +184,38 @@ def test_fields_and_lines_that_may_be_left_out(tmp_path: Path) -> None:
 
 
 def test_servers_may_have_numbers_for_names(tmp_path: Path) -> None:
-    numbered = json.loads(json.dumps(REPLICATION).replace('"a"', "11").replace('"b"', "12").replace('"c"', "13"))
+    numbered = json.loads(
+        json.dumps(REPLICATION).replace('"a"', "11").replace('"b"', "12").replace('"c"', "13")
+    )
     assert_explained([{**HEADER, "nodes": [11, 12, 13]}, *numbered], tmp_path)
 
 
-@pytest.mark.parametrize(("names", "shown"), [([11, 12, 13], ("node 13", "node 11", "11")), (["n3", "n1", "v1"], ("v1", "n3", "n3"))], ids=str)
-def test_reports_name_servers_as_the_trace_does(names, shown: tuple[str, str, str], tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("names", "shown"),
+    [([11, 12, 13], ("node 13", "node 11", "11")), (["n3", "n1", "v1"], ("v1", "n3", "n3"))],
+    ids=str,
+)
+def test_reports_name_servers_as_the_trace_does(
+    names, shown: tuple[str, str, str], tmp_path: Path
+) -> None:
     asked = message("request_vote", "c", "b", 1, last_log_index=0, last_log_term=0)
-    lines = [*ELECTION, step("c", term=1, voted_for="c", role="candidate"), send(asked), receive(asked, term=1, voted_for="c")]
+    lines = [
+        *ELECTION,
+        step("c", term=1, voted_for="c", role="candidate"),
+        send(asked),
+        receive(asked, term=1, voted_for="c"),
+    ]
     text = json.dumps([HEADER, *lines])
     for old, new in zip("abc", names, strict=True):
-        text = text.replace(f'"{old}"', f'"{old}!"').replace(f'"{old}!"', json.dumps(new) if isinstance(new, int) else f'"{new}?"')
+        text = text.replace(f'"{old}"', f'"{old}!"').replace(
+            f'"{old}!"', json.dumps(new) if isinstance(new, int) else f'"{new}?"'
+        )
     invalid_line = checked(json.loads(text.replace("?", "")), tmp_path).invalid_line
     assert invalid_line is not None
-    assert f"must not vote for {shown[0]} in term 1: it already voted for {shown[1]} in this term" in invalid_line.reason.why
+    assert (
+        f"must not vote for {shown[0]} in term 1: it already voted for {shown[1]} in this term"
+        in invalid_line.reason.why
+    )
     assert dict(invalid_line.state)["voted_for"] == shown[2]
 
 
@@ -175,7 +223,16 @@ def test_reports_name_servers_as_the_trace_does(names, shown: tuple[str, str, st
 
 
 def test_a_server_comes_up_with_its_disk_and_nothing_else(tmp_path: Path) -> None:
-    assert_explained([HEADER, *REPLICATION, start("a", term=1, voted_for="a", **X), start("b", **FOLLOWS, **X), start("c")], tmp_path)
+    assert_explained(
+        [
+            HEADER,
+            *REPLICATION,
+            start("a", term=1, voted_for="a", **X),
+            start("b", **FOLLOWS, **X),
+            start("c"),
+        ],
+        tmp_path,
+    )
 
 
 @pytest.mark.parametrize(
@@ -189,8 +246,16 @@ def test_a_server_comes_up_with_its_disk_and_nothing_else(tmp_path: Path) -> Non
     ],
     ids=lambda v: v if isinstance(v, str) else "",
 )
-def test_a_server_forgets_nothing_and_finds_nothing_new(state, conjunct: str, tmp_path: Path) -> None:
-    assert_refused([HEADER, *REPLICATION, start("b", **state)], tmp_path, line=15, action="restart", conjunct=conjunct)
+def test_a_server_forgets_nothing_and_finds_nothing_new(
+    state, conjunct: str, tmp_path: Path
+) -> None:
+    assert_refused(
+        [HEADER, *REPLICATION, start("b", **state)],
+        tmp_path,
+        line=15,
+        action="restart",
+        conjunct=conjunct,
+    )
 
 
 def test_what_was_written_before_the_line_was_logged(tmp_path: Path) -> None:
@@ -206,24 +271,61 @@ def test_what_was_written_before_the_line_was_logged(tmp_path: Path) -> None:
 
 def test_a_crash_undoes_what_was_not_written(tmp_path: Path) -> None:
     """With writes logged: b votes and crashes before, in the middle of, or after the write; in the middle, the vote may be there or not."""
-    asked = [*ELECTION[:4], {"event": "write", "node": "a"}, {"event": "written", "node": "a"}, send(ASKED), receive(ASKED, **FOLLOWS)]
+    asked = [
+        *ELECTION[:4],
+        {"event": "write", "node": "a"},
+        {"event": "written", "node": "a"},
+        send(ASKED),
+        receive(ASKED, **FOLLOWS),
+    ]
     write, written = {"event": "write", "node": "b"}, {"event": "written", "node": "b"}
-    for lines in ([start("b")], [start("b", **FOLLOWS)], [start("b", term=1)], [write, start("b")], [write, start("b", **FOLLOWS)]):
+    for lines in (
+        [start("b")],
+        [start("b", **FOLLOWS)],
+        [start("b", term=1)],
+        [write, start("b")],
+        [write, start("b", **FOLLOWS)],
+    ):
         assert_explained([LOGGED, *asked, *lines], tmp_path)
     assert_explained([LOGGED, *asked, write, written, send(VOTED), start("b", **FOLLOWS)], tmp_path)
-    assert_refused([LOGGED, *asked, write, written, start("b")], tmp_path, line=12, action="restart", conjunct="term == 1")
+    assert_refused(
+        [LOGGED, *asked, write, written, start("b")],
+        tmp_path,
+        line=12,
+        action="restart",
+        conjunct="term == 1",
+    )
 
 
 def test_several_writes_may_be_under_way(tmp_path: Path) -> None:
     """The oldest one is done first: b's vote, then the call; a crash in between keeps the vote, and of the call all or nothing."""
-    a_wrote = [*ELECTION[:4], {"event": "write", "node": "a"}, {"event": "written", "node": "a"}, send(ASKED)]
+    a_wrote = [
+        *ELECTION[:4],
+        {"event": "write", "node": "a"},
+        {"event": "written", "node": "a"},
+        send(ASKED),
+    ]
     write, written = {"event": "write", "node": "b"}, {"event": "written", "node": "b"}
-    lines = [*a_wrote, receive(ASKED, **FOLLOWS), write, step("b", term=2, voted_for="b", role="candidate"), write, written, send(VOTED)]
+    lines = [
+        *a_wrote,
+        receive(ASKED, **FOLLOWS),
+        write,
+        step("b", term=2, voted_for="b", role="candidate"),
+        write,
+        written,
+        send(VOTED),
+    ]
     later = message("request_vote", "b", "c", 2, last_log_index=0, last_log_term=0)
     assert_explained([LOGGED, *lines, written, send(later)], tmp_path)
     assert_explained([LOGGED, *lines, start("b", **FOLLOWS)], tmp_path)
     assert_explained([LOGGED, *lines, start("b", term=2, voted_for="b")], tmp_path)
-    assert_refused([LOGGED, *lines, send(later)], tmp_path, line=15, action="timeout", conjunct="message in self.vote_requests")
+    assert_refused(
+        [LOGGED, *lines, send(later)],
+        tmp_path,
+        line=15,
+        action="timeout",
+        conjunct="message in self.vote_requests",
+    )
 
 
 def test_a_leader_may_send_what_it_has_not_written_and_lose_it(tmp_path: Path) -> None:
@@ -231,13 +333,42 @@ def test_a_leader_may_send_what_it_has_not_written_and_lose_it(tmp_path: Path) -
         return [{"event": "write", "node": node}, {"event": "written", "node": node}]
 
     elected = [*ELECTION[:4], *on_disk("a"), *ELECTION[4:6], *on_disk("b"), *ELECTION[6:]]
-    lines = [*elected, step("a", **LEADS, **X, entries=[[1, "x"]]), {"event": "write", "node": "a"}, send(FIRST)]
+    lines = [
+        *elected,
+        step("a", **LEADS, **X, entries=[[1, "x"]]),
+        {"event": "write", "node": "a"},
+        send(FIRST),
+    ]
     assert_explained([LOGGED, *lines, start("a", term=1, voted_for="a")], tmp_path)
-    assert_explained([LOGGED, *lines, receive(FIRST, **FOLLOWS, **X), *on_disk("b"), send(stored("b", 1)), start("a", term=1, voted_for="a")], tmp_path)
+    assert_explained(
+        [
+            LOGGED,
+            *lines,
+            receive(FIRST, **FOLLOWS, **X),
+            *on_disk("b"),
+            send(stored("b", 1)),
+            start("a", term=1, voted_for="a"),
+        ],
+        tmp_path,
+    )
     # b's write under way covers nothing that b has told: its answer is refused.
-    early = [*lines, receive(FIRST, **FOLLOWS, **X), {"event": "write", "node": "b"}, send(stored("b", 1))]
-    why = assert_refused([LOGGED, *early], tmp_path, line=19, action="handle_append_entries", conjunct="message in self.append_replies")
-    assert why == "b must not send this append_reply to a yet: b's lines from 17 on are not on its disk"
+    early = [
+        *lines,
+        receive(FIRST, **FOLLOWS, **X),
+        {"event": "write", "node": "b"},
+        send(stored("b", 1)),
+    ]
+    why = assert_refused(
+        [LOGGED, *early],
+        tmp_path,
+        line=19,
+        action="handle_append_entries",
+        conjunct="message in self.append_replies",
+    )
+    assert (
+        why
+        == "b must not send this append_reply to a yet: b's lines from 17 on are not on its disk"
+    )
 
 
 def test_what_a_crash_makes_undone_must_have_been_possible(tmp_path: Path) -> None:
@@ -247,7 +378,9 @@ def test_what_a_crash_makes_undone_must_have_been_possible(tmp_path: Path) -> No
     assert (result.invalid_line.line, result.invalid_line.reason.action) == (5, "become_leader")
 
 
-def test_a_search_that_is_too_long_is_inconclusive(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_search_that_is_too_long_is_inconclusive(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(ionian_restart, "MOST_TRIES", 1)
     lines = [LOGGED, *ELECTION[:4], {"event": "write", "node": "a"}, start("a", term=7)]
     result = checked(lines, tmp_path)
@@ -261,7 +394,12 @@ def test_a_search_that_is_too_long_is_inconclusive(tmp_path: Path, monkeypatch: 
 
 def test_two_votes_in_a_term(tmp_path: Path) -> None:
     asked = message("request_vote", "c", "b", 1, last_log_index=0, last_log_term=0)
-    lines = [*ELECTION, step("c", term=1, voted_for="c", role="candidate"), send(asked), receive(asked, term=1, voted_for="c")]
+    lines = [
+        *ELECTION,
+        step("c", term=1, voted_for="c", role="candidate"),
+        send(asked),
+        receive(asked, term=1, voted_for="c"),
+    ]
     why = assert_refused(
         [HEADER, *lines],
         tmp_path,
@@ -274,7 +412,13 @@ def test_two_votes_in_a_term(tmp_path: Path) -> None:
 
 def test_a_leader_without_votes(tmp_path: Path) -> None:
     lines = [*ELECTION[:-1], step("a", **LEADS)]
-    assert_refused([HEADER, *lines], tmp_path, line=9, action="become_leader", conjunct="self.has_quorum(n, self.votes_granted[n])")
+    assert_refused(
+        [HEADER, *lines],
+        tmp_path,
+        line=9,
+        action="become_leader",
+        conjunct="self.has_quorum(n, self.votes_granted[n])",
+    )
 
 
 def test_a_commit_without_a_majority(tmp_path: Path) -> None:
@@ -285,30 +429,70 @@ def test_a_commit_without_a_majority(tmp_path: Path) -> None:
 
 def test_an_acknowledgement_of_what_is_not_in_the_log(tmp_path: Path) -> None:
     lines = [*REPLICATION[:-2], send(stored("b", 2))]
-    why = assert_refused([HEADER, *lines], tmp_path, line=13, action="handle_append_entries", conjunct="message in self.append_replies")
+    why = assert_refused(
+        [HEADER, *lines],
+        tmp_path,
+        line=13,
+        action="handle_append_entries",
+        conjunct="message in self.append_replies",
+    )
     assert why == "b's append_reply to a has match_index 2; it must have match_index 1"
 
 
 def test_a_request_of_an_election_that_has_not_begun(tmp_path: Path) -> None:
     lines = [*ELECTION[:4], send({**ASKED, "term": 0})]
-    why = assert_refused([HEADER, *lines], tmp_path, line=6, action="timeout", conjunct="message in self.vote_requests")
+    why = assert_refused(
+        [HEADER, *lines],
+        tmp_path,
+        line=6,
+        action="timeout",
+        conjunct="message in self.vote_requests",
+    )
     assert why == "a's request_vote to b has term 0; it must have term 1"
 
 
 def test_a_message_from_nowhere(tmp_path: Path) -> None:
-    assert_refused([HEADER, *ELECTION[:5], receive(VOTED, **LEADS)], tmp_path, line=7, action="handle_vote_reply", conjunct="message in sent")
+    assert_refused(
+        [HEADER, *ELECTION[:5], receive(VOTED, **LEADS)],
+        tmp_path,
+        line=7,
+        action="handle_vote_reply",
+        conjunct="message in sent",
+    )
     other = receive({**VOTED, "term": 2}, term=2)
-    assert_refused([HEADER, *ELECTION[:7], other], tmp_path, line=9, action="handle_vote_reply", conjunct="message.term == 1")
+    assert_refused(
+        [HEADER, *ELECTION[:7], other],
+        tmp_path,
+        line=9,
+        action="handle_vote_reply",
+        conjunct="message.term == 1",
+    )
 
 
 def test_an_answer_to_whom_nobody_has_heard(tmp_path: Path) -> None:
     answer = message("append_reply", "b", "c", 1, success=True, match_index=1)
-    assert_refused([HEADER, *REPLICATION, send(answer)], tmp_path, line=15, action="handle_append_entries", conjunct="message.to has asked")
+    assert_refused(
+        [HEADER, *REPLICATION, send(answer)],
+        tmp_path,
+        line=15,
+        action="handle_append_entries",
+        conjunct="message.to has asked",
+    )
 
 
 def test_a_vote_of_an_earlier_term_does_not_count(tmp_path: Path) -> None:
-    lines = [*ELECTION[:7], step("a", term=2, voted_for="a", role="candidate"), receive(VOTED, **{**LEADS, "term": 2})]
-    assert_refused([HEADER, *lines], tmp_path, line=10, action="become_leader", conjunct="self.has_quorum(n, self.votes_granted[n])")
+    lines = [
+        *ELECTION[:7],
+        step("a", term=2, voted_for="a", role="candidate"),
+        receive(VOTED, **{**LEADS, "term": 2}),
+    ]
+    assert_refused(
+        [HEADER, *lines],
+        tmp_path,
+        line=10,
+        action="become_leader",
+        conjunct="self.has_quorum(n, self.votes_granted[n])",
+    )
 
 
 def test_an_answer_of_an_earlier_term_does_not_count(tmp_path: Path) -> None:
@@ -333,7 +517,16 @@ def test_entries_do_not_follow_on_an_entry_of_another_term(tmp_path: Path) -> No
     """a has an entry of term 1 that nobody else has; c leads term 2 and sends what comes after its own first entry."""
     asked = message("request_vote", "c", "b", 2, last_log_index=0, last_log_term=0)
     voted = message("vote_reply", "b", "c", 2, vote_granted=True)
-    second = message("append_entries", "c", "a", 2, prev_log_index=1, prev_log_term=2, entries=[2], leader_commit=0)
+    second = message(
+        "append_entries",
+        "c",
+        "a",
+        2,
+        prev_log_index=1,
+        prev_log_term=2,
+        entries=[2],
+        leader_commit=0,
+    )
     leads = {"term": 2, "voted_for": "c", "role": "leader", "last_log_index": 2, "last_log_term": 2}
     lines = [
         *ELECTION,
@@ -347,7 +540,9 @@ def test_entries_do_not_follow_on_an_entry_of_another_term(tmp_path: Path) -> No
         receive(second, term=2, last_log_index=2, last_log_term=2),
     ]
     conjunct = 'self.term_at(n, m.prev_log_index) == m.prev_log_term or not in_force("AppendEntries consistency check")'
-    assert_refused([HEADER, *lines], tmp_path, line=17, action="handle_append_entries", conjunct=conjunct)
+    assert_refused(
+        [HEADER, *lines], tmp_path, line=17, action="handle_append_entries", conjunct=conjunct
+    )
 
 
 def test_an_old_snapshot_does_not_take_a_longer_log_away(tmp_path: Path) -> None:
@@ -362,22 +557,56 @@ def test_an_old_snapshot_does_not_take_a_longer_log_away(tmp_path: Path) -> None
         receive(second, **FOLLOWS, **two, commit_index=1),
         receive(snapshot, **FOLLOWS, **X, commit_index=1),
     ]
-    assert_refused([HEADER, *lines], tmp_path, line=19, action="handle_append_entries", conjunct="last_log_index == 2")
+    assert_refused(
+        [HEADER, *lines],
+        tmp_path,
+        line=19,
+        action="handle_append_entries",
+        conjunct="last_log_index == 2",
+    )
 
 
 def test_lines_out_of_order(tmp_path: Path) -> None:
-    assert_refused([HEADER, *ELECTION[1:4]], tmp_path, line=4, action="init", conjunct="event == start")
-    assert_refused([LOGGED, *STARTS, {"event": "written", "node": "a"}], tmp_path, line=5, action="written", conjunct="a write is under way")
-    assert_refused([HEADER, start("a", term=3, role="leader")], tmp_path, line=2, action="init", conjunct="role == follower")
+    assert_refused(
+        [HEADER, *ELECTION[1:4]], tmp_path, line=4, action="init", conjunct="event == start"
+    )
+    assert_refused(
+        [LOGGED, *STARTS, {"event": "written", "node": "a"}],
+        tmp_path,
+        line=5,
+        action="written",
+        conjunct="a write is under way",
+    )
+    assert_refused(
+        [HEADER, start("a", term=3, role="leader")],
+        tmp_path,
+        line=2,
+        action="init",
+        conjunct="role == follower",
+    )
 
 
 def test_a_leader_that_does_not_show_what_it_appends(tmp_path: Path) -> None:
-    why = assert_refused([HEADER, *ELECTION, step("a", **LEADS, **X)], tmp_path, line=10, action="step", conjunct="last_log_index == 0")
+    why = assert_refused(
+        [HEADER, *ELECTION, step("a", **LEADS, **X)],
+        tmp_path,
+        line=10,
+        action="step",
+        conjunct="last_log_index == 0",
+    )
     assert why == "a appended entry 1 as leader, but the line has no `entries`"
 
 
 def test_lines_that_wait_for_a_write_to_the_end_are_checked(tmp_path: Path) -> None:
-    result = checked([LOGGED, *STARTS, step("a", term=1, voted_for="a", role="leader"), step("b", term=1, voted_for="b", role="candidate")], tmp_path)
+    result = checked(
+        [
+            LOGGED,
+            *STARTS,
+            step("a", term=1, voted_for="a", role="leader"),
+            step("b", term=1, voted_for="b", role="candidate"),
+        ],
+        tmp_path,
+    )
     assert result.invalid_line is not None
     assert (result.invalid_line.line, result.valid_events) == (5, 3)
 
@@ -385,15 +614,27 @@ def test_lines_that_wait_for_a_write_to_the_end_are_checked(tmp_path: Path) -> N
 # --- The command
 
 
-def test_the_format_is_found_and_the_report_names_everything(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    good, bad, written = tmp_path / "good.ndjson.gz", tmp_path / "bad.ndjson", tmp_path / "verdicts.json"
+def test_the_format_is_found_and_the_report_names_everything(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    good, bad, written = (
+        tmp_path / "good.ndjson.gz",
+        tmp_path / "bad.ndjson",
+        tmp_path / "verdicts.json",
+    )
     good.write_bytes(gzip.compress("\n".join(map(json.dumps, [HEADER, *REPLICATION])).encode()))
     bad.write_text("\n".join(map(json.dumps, [HEADER, *ELECTION[:-1], step("a", **LEADS)])))
     assert run(["trace", "validate", str(good), str(bad), "--json", str(written)]) == 1
     shown = " ".join(capsys.readouterr().out.split())
     assert f"VALID {good}: 13 events match the spec" in shown
-    assert "a must not become leader of term 1: it has the votes of only 1 of 3 nodes (a), and a majority is 2." in shown
-    assert "rule: A candidate needs the votes of a majority to become leader (Raft, section 5.2)." in shown
+    assert (
+        "a must not become leader of term 1: it has the votes of only 1 of 3 nodes (a), and a majority is 2."
+        in shown
+    )
+    assert (
+        "rule: A candidate needs the votes of a majority to become leader (Raft, section 5.2)."
+        in shown
+    )
     assert "guard: self.has_quorum(n, self.votes_granted[n]), spec/raft.py:" in shown
     assert "state of a before: term 1, voted_for a, role candidate" in shown
     assert f"INVALID at line 9 of {bad}, after 7 valid events" in shown
@@ -401,11 +642,26 @@ def test_the_format_is_found_and_the_report_names_everything(tmp_path: Path, cap
     first, second = json.loads(written.read_text())
     assert (first["verdict"], first["events"], first["line"]) == ("valid", 13, None)
     assert (second["verdict"], second["line"], second["action"]) == ("invalid", 9, "become_leader")
-    own = {"file", "verdict", "events", "valid_events", "line", "reason", "rule", "action", "conjunct", "cut_off_line", "monitor", "seconds"}
+    own = {
+        "file",
+        "verdict",
+        "events",
+        "valid_events",
+        "line",
+        "reason",
+        "rule",
+        "action",
+        "conjunct",
+        "cut_off_line",
+        "monitor",
+        "seconds",
+    }
     assert set(second) == own | {"caveats", "explained", "version", "format_version"}
 
 
-def test_a_simulated_run_can_be_written_and_validated(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_simulated_run_can_be_written_and_validated(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     path = tmp_path / "run.ndjson"
     assert run(["run", "raft", "--seconds", "1", "--clients", "1", "--trace", str(path)]) == 0
     assert run(["trace", "validate", str(path), "--format", "ionian"]) == 0

@@ -39,7 +39,9 @@ def test_an_index_follows_what_comes_and_goes(changes):
             found.add(pair)
             expected.add(pair)
         if asks or number % 3 == 0:
-            assert sorted(found.where(("left",), pair.left)) == sorted(p for p in expected if p.left == pair.left)
+            assert sorted(found.where(("left",), pair.left)) == sorted(
+                p for p in expected if p.left == pair.left
+            )
             assert set(found.where(("right", "left"), (pair.right, pair.left))) == expected & {pair}
     assert found == expected
 
@@ -65,7 +67,9 @@ def constants(code: CodeType) -> Iterator[object]:
 def test_what_is_looked_up(action, fields):
     method = getattr(with_lookups(asked_fields.Asking, frozenset({"notes"})), action)
     names = set(asked_fields.Note.__slots__)
-    assert {c for c in constants(method.__code__) if isinstance(c, tuple) and c and names.issuperset(c)} == fields
+    assert {
+        c for c in constants(method.__code__) if isinstance(c, tuple) and c and names.issuperset(c)
+    } == fields
 
 
 def agree() -> None:

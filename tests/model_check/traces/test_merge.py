@@ -15,10 +15,26 @@ from ionian.cli.main import run
 from model_check.behaviour.input_lines import InputError
 from model_check.traces.ionian.merge import merge
 from model_check.traces.validate import check_trace
-from tests.model_check.traces.ionian_traces import HEADER, LEADS, LOGGED, MANY_CRASHES, REPLICATION, STARTS, Line, send, simulated, start, step, stored
+from tests.model_check.traces.ionian_traces import (
+    HEADER,
+    LEADS,
+    LOGGED,
+    MANY_CRASHES,
+    REPLICATION,
+    STARTS,
+    Line,
+    send,
+    simulated,
+    start,
+    step,
+    stored,
+)
 
 ROOT = Path(__file__).parents[3]
-RECORDED = [*sorted((ROOT / "tests/data/wild").glob("*.gz")), *sorted((ROOT / "tests/data/consul").glob("*.gz"))]
+RECORDED = [
+    *sorted((ROOT / "tests/data/wild").glob("*.gz")),
+    *sorted((ROOT / "tests/data/consul").glob("*.gz")),
+]
 
 
 def split(lines: list[str], folder: Path, parts: int = 1) -> list[Path]:
@@ -31,7 +47,12 @@ def split(lines: list[str], folder: Path, parts: int = 1) -> list[Path]:
     for node, own in sorted(files.items()):
         for part in range(parts):
             path = folder / f"{node}.{part}.ndjson"
-            path.write_text("".join(f"{line}\n" for line in own[len(own) * part // parts : len(own) * (part + 1) // parts]))
+            path.write_text(
+                "".join(
+                    f"{line}\n"
+                    for line in own[len(own) * part // parts : len(own) * (part + 1) // parts]
+                )
+            )
             paths.append(path)
     return paths
 
@@ -49,7 +70,9 @@ def test_the_order_between_nodes_is_found_again(seed: int, tmp_path: Path) -> No
     path = merged(split(lines, tmp_path, parts=3), tmp_path)
     events = [json.loads(line) for line in path.read_text().splitlines()[1:]]
     places = [event.pop("note").rpartition(":") for event in events]
-    assert events == [json.loads(linecache.getline(file, int(number))) for file, _, number in places]
+    assert events == [
+        json.loads(linecache.getline(file, int(number))) for file, _, number in places
+    ]
     assert len(set(places)) == len(events) == len(lines) - 1
     assert check_trace(path).verdict == "valid"
 
@@ -57,7 +80,9 @@ def test_the_order_between_nodes_is_found_again(seed: int, tmp_path: Path) -> No
 @pytest.mark.parametrize("path", RECORDED, ids=lambda path: path.name.partition(".ndjson")[0])
 def test_a_bug_is_found_in_the_merged_trace(path: Path, tmp_path: Path) -> None:
     """The same one, though perhaps on another node that has it too."""
-    found = check_trace(merged(split(gzip.decompress(path.read_bytes()).decode().splitlines(), tmp_path), tmp_path)).invalid_line
+    found = check_trace(
+        merged(split(gzip.decompress(path.read_bytes()).decode().splitlines(), tmp_path), tmp_path)
+    ).invalid_line
     before = check_trace(path).invalid_line
     assert found is not None
     assert before is not None
@@ -66,7 +91,12 @@ def test_a_bug_is_found_in_the_merged_trace(path: Path, tmp_path: Path) -> None:
 
 def test_a_message_that_no_file_sends_is_left_to_the_check(tmp_path: Path) -> None:
     """Nothing is waited for in vain, and no line is lost, though b has logged its reply too late."""
-    lines = [*REPLICATION[:-2], REPLICATION[-1], step("b", term=1, voted_for="a", last_log_index=1, last_log_term=1), REPLICATION[-2]]
+    lines = [
+        *REPLICATION[:-2],
+        REPLICATION[-1],
+        step("b", term=1, voted_for="a", last_log_index=1, last_log_term=1),
+        REPLICATION[-2],
+    ]
     unsent = [line for line in lines if line != send(stored("b", 1))]
     for trace in (lines, unsent):
         path = merged(split([json.dumps(line) for line in (HEADER, *trace)], tmp_path), tmp_path)
@@ -78,9 +108,14 @@ def test_a_message_that_no_file_sends_is_left_to_the_check(tmp_path: Path) -> No
 
 @pytest.mark.parametrize(
     ("second", "message"),
-    [([LOGGED, start("b")], "1: the header must be the same as in "), ([HEADER, start("d")], "2: node must be a node from the header")],
+    [
+        ([LOGGED, start("b")], "1: the header must be the same as in "),
+        ([HEADER, start("d")], "2: node must be a node from the header"),
+    ],
 )
-def test_files_that_do_not_belong_together(second: list[Line], message: str, tmp_path: Path) -> None:
+def test_files_that_do_not_belong_together(
+    second: list[Line], message: str, tmp_path: Path
+) -> None:
     paths = []
     for number, lines in enumerate(([HEADER, start("a")], second)):
         paths.append(tmp_path / f"{number}.ndjson")
@@ -98,9 +133,14 @@ def feed(monkeypatch: pytest.MonkeyPatch) -> Feed:
     return lambda data: monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(data)))
 
 
-def test_merge_and_validate_in_one_line(tmp_path: Path, feed: Feed, capfd: pytest.CaptureFixture[str]) -> None:
+def test_merge_and_validate_in_one_line(
+    tmp_path: Path, feed: Feed, capfd: pytest.CaptureFixture[str]
+) -> None:
     invalid = [*STARTS, step("b", **LEADS)]
-    for lines, status, verdict in ((REPLICATION, 0, "VALID  -: 13 events match the spec"), (invalid, 1, "INVALID  at line 5 of -, after 3 valid events")):
+    for lines, status, verdict in (
+        (REPLICATION, 0, "VALID  -: 13 events match the spec"),
+        (invalid, 1, "INVALID  at line 5 of -, after 3 valid events"),
+    ):
         paths = split([json.dumps(line) for line in (HEADER, *lines)], tmp_path)
         assert run(["trace", "merge", *map(str, paths)]) == 0
         text = capfd.readouterr().out.encode()
@@ -110,7 +150,9 @@ def test_merge_and_validate_in_one_line(tmp_path: Path, feed: Feed, capfd: pytes
             assert verdict in capfd.readouterr().out
 
 
-def test_an_error_on_standard_input_names_the_line(feed: Feed, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_error_on_standard_input_names_the_line(
+    feed: Feed, capsys: pytest.CaptureFixture[str]
+) -> None:
     feed(json.dumps(HEADER).encode() + b"\n{}\n")
     assert run(["trace", "validate", "-"]) == 2
     assert capsys.readouterr().err == "error: -:2: event is missing; it must be text\n"

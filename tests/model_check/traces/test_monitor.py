@@ -13,7 +13,17 @@ from model_check.traces.ionian.merge import merge
 from model_check.traces.monitor.rules import PROPERTIES
 from model_check.traces.validate import check_trace
 from tests.model_check.traces.falsified_traces import read_lines, write_lines
-from tests.model_check.traces.ionian_traces import HEADER, LOGGED, STARTS, checked, message, receive, send, start, step
+from tests.model_check.traces.ionian_traces import (
+    HEADER,
+    LOGGED,
+    STARTS,
+    checked,
+    message,
+    receive,
+    send,
+    start,
+    step,
+)
 from tests.model_check.traces.random_traces import ETCD, monitor_alone, outcome_of, validator_alone
 
 CASES = Path(__file__).parents[2] / "verdicts" / "cases"
@@ -37,12 +47,20 @@ def breaches(lines):
 
 
 def state(term, last, last_term, commit=0, **more):
-    return {"term": term, "last_log_index": last, "last_log_term": last_term, "commit_index": commit, **more}
+    return {
+        "term": term,
+        "last_log_index": last,
+        "last_log_term": last_term,
+        "commit_index": commit,
+        **more,
+    }
 
 
 def append(source, target, term, prev, prev_term, entries=(), commit=0):
     after = {"prev_log_index": prev, "prev_log_term": prev_term}
-    return message("append_entries", source, target, term, **after, entries=[*entries], leader_commit=commit)
+    return message(
+        "append_entries", source, target, term, **after, entries=[*entries], leader_commit=commit
+    )
 
 
 def as_(role, node):
@@ -60,7 +78,10 @@ def test_the_monitor_alone_finds_the_harm(name, monkeypatch, tmp_path):
     assert breaches(lines) == harm
     monkeypatch.setattr(TraceChecker, "take", lambda *_: None)
     assert checked(lines, tmp_path).invalid_line.line == min(harm.values())
-    files = [write_lines([lines[0], *(e for e in lines[1:] if e["node"] == n)], tmp_path / n) for n in "cba"]
+    files = [
+        write_lines([lines[0], *(e for e in lines[1:] if e["node"] == n)], tmp_path / n)
+        for n in "cba"
+    ]
     assert {PROPERTIES[f.rule] for f in checked(merge(files), tmp_path).monitor.findings} == {*harm}
 
 
@@ -73,7 +94,11 @@ def test_a_valid_trace_says_what_the_monitor_could_not_see():
 
 @pytest.mark.parametrize("first", [10, 10**12])
 def test_a_later_line_decides_an_open_comparison(first):
-    lines = [HEADER, start("a", **state(3, first + 9, 3, first + 9)), start("b", **state(3, first, 1, first))]
+    lines = [
+        HEADER,
+        start("a", **state(3, first + 9, 3, first + 9)),
+        start("b", **state(3, first, 1, first)),
+    ]
     assert "where 1 pair of logs must agree" in monitor_alone(lines).not_seen
     agrees, differs = ([*lines, send(append("a", "b", 3, first, term))] for term in (1, 2))
     assert monitor_alone(agrees).not_seen == ("c", "the run before the first lines", "commands")
@@ -88,12 +113,17 @@ def test_a_commit_binds_later_terms_only_whenever_it_is_logged():
 
 def test_a_snapshot_is_a_commit():
     snapshot = message("install_snapshot", "b", "a", 2, last_included_index=5, last_included_term=2)
-    assert breaches([HEADER, start("a", **state(2, 5, 1, snapshot_index=5)), send(snapshot)]) == {ENTRY: 3}
+    assert breaches([HEADER, start("a", **state(2, 5, 1, snapshot_index=5)), send(snapshot)]) == {
+        ENTRY: 3
+    }
 
 
 def test_a_single_voter_may_lead_a_term_again_that_it_had_not_written(tmp_path):
     def life(command, commit):
-        return [start("a"), step("a", **state(1, 1, 1, commit), **as_("leader", "a"), entries=[[1, command]])]
+        return [
+            start("a"),
+            step("a", **state(1, 1, 1, commit), **as_("leader", "a"), entries=[[1, command]]),
+        ]
 
     header = LOGGED | {"nodes": ["a"]}
     assert checked([header, *life("x", 0), *life("y", 1)], tmp_path).verdict == "valid"
@@ -144,14 +174,24 @@ def test_a_first_leader_may_lose_only_what_the_others_hold_without_it(last_of_c)
 
 def test_an_outdated_message_may_have_entries_that_its_sender_has_lost():
     late = receive(append("b", "a", 1, 0, 0, [1]), term=2)
-    assert validator_alone([HEADER, start("a", term=2), start("b", term=1, voted_for="b"), late]) is None
+    assert (
+        validator_alone([HEADER, start("a", term=2), start("b", term=1, voted_for="b"), late])
+        is None
+    )
 
 
 def test_a_crash_does_not_undo_an_election():
     asks = message("request_vote", "a", "b", 1, last_log_index=0, last_log_term=0)
     vote = message("vote_reply", "b", "a", 1, vote_granted=True)
-    disk = {node: [{"event": event, "node": node} for event in ("write", "written")] for node in "ab"}
-    lines = [LOGGED | {"own_vote": "later"}, *STARTS, step("a", term=1, role="candidate"), *disk["a"]]
+    disk = {
+        node: [{"event": event, "node": node} for event in ("write", "written")] for node in "ab"
+    }
+    lines = [
+        LOGGED | {"own_vote": "later"},
+        *STARTS,
+        step("a", term=1, role="candidate"),
+        *disk["a"],
+    ]
     lines += [send(asks), receive(asks, term=1, voted_for="a"), *disk["b"], send(vote)]
     lines.append(receive(vote, term=1, **as_("leader", "a")))
     assert validator_alone([*lines, start("a", term=1, voted_for="a")]) is None
@@ -161,10 +201,17 @@ def test_a_crash_does_not_undo_an_election():
 def test_only_the_monitor_sees_the_harm_of_a_fault_before_the_trace(tmp_path, capsys):
     """b has committed an entry of term 1 that the leader never had."""
     leads = start("a", **state(3, 3, 3), **as_("leader", "a"))
-    lines = [HEADER, start("b", **state(1, 1, 1, 1)), leads, send(append("a", "b", 3, 0, 0, [2, 2, 3]))]
+    lines = [
+        HEADER,
+        start("b", **state(1, 1, 1, 1)),
+        leads,
+        send(append("a", "b", 3, 0, 0, [2, 2, 3])),
+    ]
     assert validator_alone(lines) is None
     path, page = write_lines(lines, tmp_path / "trace"), tmp_path / "page.html"
-    why = "a (line 3) leads term 3 with an entry 1 of term 2: b (line 2) has committed one of term 1."
+    why = (
+        "a (line 3) leads term 3 with an entry 1 of term 2: b (line 2) has committed one of term 1."
+    )
     for options in ([], ["--continue"]):
         assert run(["trace", "validate", str(path), "--html", str(page), *options]) == 1
         assert " ".join(capsys.readouterr().out.split()).count(why) == 1
@@ -173,21 +220,32 @@ def test_only_the_monitor_sees_the_harm_of_a_fault_before_the_trace(tmp_path, ca
 
 def test_continue_shows_the_harm_after_the_cause(capsys):
     assert run(["trace", "validate", "--continue", str(CASES / "members_grow.ndjson")]) == 1
-    assert "monitor: term 2 has two leaders: a (line 24) and b (line 30)." in capsys.readouterr().out
+    assert (
+        "monitor: term 2 has two leaders: a (line 24) and b (line 30)." in capsys.readouterr().out
+    )
 
 
 @pytest.mark.parametrize(("term", "log", "rule"), [(2, 4, LEADER), (3, 3, COMPLETE)])
 def test_the_monitor_alone_finds_a_wrong_leader_of_etcd(term, log, rule):
     lines = read_lines(ETCD / "crash-1.ndjson.gz")[:75]
     assert breaches(lines) == {}
-    leads = {"name": "BecomeLeader", "role": "StateLeader", "log": log, "state": {"term": term, "vote": "2", "commit": 3}}
+    leads = {
+        "name": "BecomeLeader",
+        "role": "StateLeader",
+        "log": log,
+        "state": {"term": term, "vote": "2", "commit": 3},
+    }
     assert breaches([*lines, {"tag": "trace", "event": lines[-1]["event"] | leads}]) == {rule: 76}
 
 
 def test_the_monitor_alone_finds_a_wrong_commit_of_etcd(monkeypatch):
     monkeypatch.setattr(etcd, "check", lambda events: ("valid", len(events), None))
     result = check_trace(ETCD / "bad-no-truncation-line778.ndjson.gz", most_steps=1)
-    assert (result.verdict, result.invalid_line.line, result.invalid_line.reason.conjunct) == ("invalid", 894, ENTRY)
+    assert (result.verdict, result.invalid_line.line, result.invalid_line.reason.conjunct) == (
+        "invalid",
+        894,
+        ENTRY,
+    )
     assert "commits an entry 45 of term 3" in recording_of(result).divergence.reason
 
 

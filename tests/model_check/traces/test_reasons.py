@@ -41,12 +41,19 @@ TWO = {"last_log_index": 2, "last_log_term": 1}
 FOLLOWS = {"term": 1, "voted_for": "a"}
 SECOND = call("b", [[1, "y"]], prev=1, commit=1)
 LATER = message("request_vote", "c", "b", 2, last_log_index=0, last_log_term=0)
-BOTH_ON_B = [*REPLICATION, step("a", **LEADS, **TWO, commit_index=1, entries=[[1, "y"]]), send(SECOND), receive(SECOND, **FOLLOWS, **TWO, commit_index=1)]
+BOTH_ON_B = [
+    *REPLICATION,
+    step("a", **LEADS, **TWO, commit_index=1, entries=[[1, "y"]]),
+    send(SECOND),
+    receive(SECOND, **FOLLOWS, **TWO, commit_index=1),
+]
 """b holds two entries, one of them committed."""
 C_STANDS = [*REPLICATION, step("c", term=2, voted_for="c", role="candidate"), send(LATER)]
 
 AGREED = message("vote_reply", "b", "c", 2, vote_granted=True)
-HEARTBEAT = message("append_entries", "c", "a", 2, prev_log_index=0, prev_log_term=0, entries=[], leader_commit=0)
+HEARTBEAT = message(
+    "append_entries", "c", "a", 2, prev_log_index=0, prev_log_term=0, entries=[], leader_commit=0
+)
 C_LEADS = [
     *ELECTION,
     step("c", term=2, voted_for="c", role="candidate"),  # it has heard of term 1
@@ -113,7 +120,9 @@ def reason(lines: list[Line], folder: Path) -> Any:
     ],
     ids=lambda v: v if isinstance(v, str) else "",
 )  # fmt: skip
-def test_the_sentence_and_the_section(lines: list[Line], why: str, section: str, tmp_path: Path) -> None:
+def test_the_sentence_and_the_section(
+    lines: list[Line], why: str, section: str, tmp_path: Path
+) -> None:
     found = reason([HEADER, *lines], tmp_path)
     assert (found.why, section in found.rule) == (why, True)
 
@@ -122,13 +131,30 @@ def test_a_message_that_nobody_sent_is_compared_with_the_nearest_send(tmp_path: 
     """Both values of each field that differs, and the line of that send."""
     unsent = "no matching send: b never sent this append_reply to a before line"
     nearest = reason([HEADER, *REPLICATION[:-1], receive(stored("b", 3), **LEADS, **X)], tmp_path)
-    assert nearest.why == f"{unsent} 14. The nearest send, line 13, has match_index 1; this line has match_index 3"
-    assert reason([HEADER, *ELECTION, receive(stored("b", 3), **LEADS)], tmp_path).why == f"{unsent} 10"
+    assert (
+        nearest.why
+        == f"{unsent} 14. The nearest send, line 13, has match_index 1; this line has match_index 3"
+    )
+    assert (
+        reason([HEADER, *ELECTION, receive(stored("b", 3), **LEADS)], tmp_path).why
+        == f"{unsent} 10"
+    )
 
 
 def test_a_promise_before_the_write(tmp_path: Path) -> None:
-    lines = [LOGGED, *ELECTION[:4], {"event": "write", "node": "a"}, {"event": "written", "node": "a"}, send(ASKED), receive(ASKED, **FOLLOWS), send(VOTED)]
-    assert reason(lines, tmp_path).why == "b must not send this vote_reply to a yet: b's lines from 9 on are not on its disk"
+    lines = [
+        LOGGED,
+        *ELECTION[:4],
+        {"event": "write", "node": "a"},
+        {"event": "written", "node": "a"},
+        send(ASKED),
+        receive(ASKED, **FOLLOWS),
+        send(VOTED),
+    ]
+    assert (
+        reason(lines, tmp_path).why
+        == "b must not send this vote_reply to a yet: b's lines from 9 on are not on its disk"
+    )
 
 
 def test_every_rule_of_the_specs_has_a_sentence_with_its_section() -> None:
@@ -136,30 +162,49 @@ def test_every_rule_of_the_specs_has_a_sentence_with_its_section() -> None:
     names = {name for protocol in (Raft, DeployedRaft, EtcdRaft) for _, name in protocol.ir.rules}
     assert names == NAMED.keys()
     assert {name for _, name in Raft.ir.rules} <= {e.rule for e in experiments_for(Raft)}
-    assert not [text for text in NAMED.values() if "section" not in text and "Figure" not in text and not text.startswith("etcd")]
+    assert not [
+        text
+        for text in NAMED.values()
+        if "section" not in text and "Figure" not in text and not text.startswith("etcd")
+    ]
 
 
-@pytest.mark.parametrize("lines", [[*ELECTION[:-1], step("a", **LEADS)], [*BOTH_ON_B, step("b", **FOLLOWS, **TWO)]], ids=["a named rule", "none"])
-def test_a_report_fits_into_a_terminal_and_ends_with_the_next_command(lines: list[Line], tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+@pytest.mark.parametrize(
+    "lines",
+    [[*ELECTION[:-1], step("a", **LEADS)], [*BOTH_ON_B, step("b", **FOLLOWS, **TWO)]],
+    ids=["a named rule", "none"],
+)
+def test_a_report_fits_into_a_terminal_and_ends_with_the_next_command(
+    lines: list[Line], tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     checked([HEADER, *lines], tmp_path)
     assert run(["trace", "validate", str(tmp_path / "trace.ndjson")]) == 1
     shown = capsys.readouterr().out.splitlines()
     assert len(shown) < 24
     assert shown[-3].startswith(f"INVALID  at line {len(lines) + 1} of ")
     assert shown[-2].startswith("next: see what ")
-    assert shown[-1].startswith(("  ionian break raft --rule ", f"  head -n {len(lines) + 1} {tmp_path}"))
+    assert shown[-1].startswith(
+        ("  ionian break raft --rule ", f"  head -n {len(lines) + 1} {tmp_path}")
+    )
 
 
-def test_valid_traces_say_what_was_not_checked(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_valid_traces_say_what_was_not_checked(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     checked([HEADER, *REPLICATION], tmp_path)
     assert run(["trace", "validate", str(tmp_path / "trace.ndjson")]) == 0
     verdict, monitor, open_question = capsys.readouterr().out.splitlines()
     assert monitor == "monitor: safe with 1 leader, up to commit index 1"
     assert verdict.startswith(f"VALID  {tmp_path / 'trace.ndjson'}: 13 events match the spec")
-    assert open_question == "Not checked: whether clients are served, and what they read (ionian linearize)."
+    assert (
+        open_question
+        == "Not checked: whether clients are served, and what they read (ionian linearize)."
+    )
 
 
-def test_a_line_with_many_entries_and_a_deep_note_is_cut_short(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_line_with_many_entries_and_a_deep_note_is_cut_short(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     many = call("b", [[1, f"command {i}"] for i in range(1_000)])
     for line in (send(many), {**step("b", term=9), "note": json.loads("[" * 900 + "]" * 900)}):
         checked([HEADER, *ELECTION, line], tmp_path)
@@ -169,13 +214,18 @@ def test_a_line_with_many_entries_and_a_deep_note_is_cut_short(tmp_path: Path, c
         assert "... 997 more ..." in shown or "[[[" in shown
 
 
-def test_an_interrupted_check_is_undecided(tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_interrupted_check_is_undecided(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
     def interrupted(*_: object) -> None:
         raise KeyboardInterrupt
 
     monkeypatch.setattr(trace, "check_trace", interrupted)
     assert run(["trace", "validate", str(tmp_path / "run.ndjson"), "later.ndjson"]) == 3
-    assert f"interrupted: {tmp_path / 'run.ndjson'} and the files after it are not checked" in capsys.readouterr().err
+    assert (
+        f"interrupted: {tmp_path / 'run.ndjson'} and the files after it are not checked"
+        in capsys.readouterr().err
+    )
 
 
 def test_the_help_lists_each_exit_status_in_a_line(capsys: pytest.CaptureFixture[str]) -> None:

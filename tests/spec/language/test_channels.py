@@ -42,27 +42,54 @@ FAULTS = ("Lossy", "Duplicating", "Reordering")
 
 
 def link(*faults: str) -> str:
-    return LINK.replace("TYPE", "".join(f"{fault}[" for fault in faults) + "Channels[Node, Number]" + "]" * len(faults))
+    return LINK.replace(
+        "TYPE",
+        "".join(f"{fault}[" for fault in faults) + "Channels[Node, Number]" + "]" * len(faults),
+    )
 
 
 def may_arrive(got: tuple[int, ...], faults: tuple[str, ...]) -> bool:
     """Whether a receiver of 1, 2, 3 can have got these numbers so far."""
-    repeated, unordered, skipped = len(set(got)) < len(got), sorted(got) != list(got), len(set(got)) < max(got, default=0)
-    return (not repeated or "Duplicating" in faults) and ("Reordering" in faults or (not unordered and (not skipped or "Lossy" in faults)))
+    repeated, unordered, skipped = (
+        len(set(got)) < len(got),
+        sorted(got) != list(got),
+        len(set(got)) < max(got, default=0),
+    )
+    return (not repeated or "Duplicating" in faults) and (
+        "Reordering" in faults or (not unordered and (not skipped or "Lossy" in faults))
+    )
 
 
-@pytest.mark.parametrize("faults", [some for n in range(4) for some in itertools.combinations(FAULTS, n)], ids=str)
+@pytest.mark.parametrize(
+    "faults", [some for n in range(4) for some in itertools.combinations(FAULTS, n)], ids=str
+)
 def test_exactly_the_chosen_faults_happen(load_spec, faults):
     protocol = load_spec(link(*faults)).Link()
     seen = new = set(protocol.initial_states())
-    while new := {after for state in new if len(state.got) < 3 for _, after in protocol.successors(state)} - seen:
+    while (
+        new := {
+            after for state in new if len(state.got) < 3 for _, after in protocol.successors(state)
+        }
+        - seen
+    ):
         seen = seen | new
-    assert {tuple(state.got) for state in seen} == {got for n in range(4) for got in itertools.product((1, 2, 3), repeat=n) if may_arrive(got, faults)}
+    assert {tuple(state.got) for state in seen} == {
+        got
+        for n in range(4)
+        for got in itertools.product((1, 2, 3), repeat=n)
+        if may_arrive(got, faults)
+    }
 
 
 def test_a_variant_chooses_other_faults(load_spec):
-    module = load_spec(link("Lossy") + "class Other(Link, variant=True):\n    net: Reordering[Channels[Node, Number]]\n")
-    assert [[a.name for a in cls.ir.actions][2:] for cls in (module.Link, module.Other)] == [["lose_net"], ["reorder_net"]]
+    module = load_spec(
+        link("Lossy")
+        + "class Other(Link, variant=True):\n    net: Reordering[Channels[Node, Number]]\n"
+    )
+    assert [[a.name for a in cls.ir.actions][2:] for cls in (module.Link, module.Other)] == [
+        ["lose_net"],
+        ["reorder_net"],
+    ]
 
 
 def test_duplicates_do_not_hide_a_deadlock(load_spec):
@@ -73,7 +100,10 @@ def test_duplicates_do_not_hide_a_deadlock(load_spec):
 @pytest.mark.parametrize(
     ("sizes", "message"),
     [
-        ({"channel_slot": 1}, "reordering in `net` needs room for two messages in a channel; write channel_slot=2 or more"),
+        (
+            {"channel_slot": 1},
+            "reordering in `net` needs room for two messages in a channel; write channel_slot=2 or more",
+        ),
         ({"k": 4}, r"Number\(4\) lies outside the scope; write number=4 or more"),
         ({"k": -1}, "at least 0, got -1"),
         ({"node": 0}, "at least 1, got 0"),
@@ -109,7 +139,9 @@ class Ring(Protocol):
 """
 
 
-@pytest.mark.parametrize(("function", "way"), [("next_in_ring", [1, 2, 0]), ("previous_in_ring", [2, 1, 0])])
+@pytest.mark.parametrize(
+    ("function", "way"), [("next_in_ring", [1, 2, 0]), ("previous_in_ring", [2, 1, 0])]
+)
 def test_a_ring_is_closed(load_spec, function, way):
     protocol = load_spec(RING.format(f"{function}(self.at)")).Ring(Scope(node=3, k=0))
     (state,) = protocol.initial_states()
@@ -122,7 +154,10 @@ def test_a_ring_is_closed(load_spec, function, way):
     ("text", "name"),
     [
         (link(), "`Channels`"),
-        (RING.format("Node(0) + (int(self.at) + 2) % len(Node)"), "a ring with other steps than `next_in_ring` and `previous_in_ring`"),
+        (
+            RING.format("Node(0) + (int(self.at) + 2) % len(Node)"),
+            "a ring with other steps than `next_in_ring` and `previous_in_ring`",
+        ),
         (RING.format("Node(self.k)"), "a constant of the scope"),
     ],
 )

@@ -112,18 +112,38 @@ ACCEPTED = {
     "constant": Attempt("self.x = Num(3)"),
     "head": Attempt(NOT_EMPTY + "self.s |= {self.q[1]}"),
     "concat": Attempt("self.q = self.q + self.q"),
-    "map_in_record": Attempt("self.v |= {M(Map({k: self.c[k] for k in Node}))}", field="Map[Node, Num]", **MESSAGES),
-    "map_of_maps": Attempt(type="Map[Node, Map[Node, Num]]", initial="Map({n: Map({m: Num(0) for m in Node}) for n in Node})"),
-    "seq_in_record": Attempt("self.v |= {M(self.q)}\nself.q = self.q.append(n)", field="Seq[Idx, Node]", **MESSAGES),
-    "set_of_sets": Attempt("self.v |= {self.s}\nself.s |= {n}", type="Set[Set[Node]]", initial="Set()"),
-    "map_of_sets_of_records": Attempt("require(self.x == 1)\nself.v[n] |= {V(m, self.x)}", type="Map[Node, Set[V]]", initial="Map({n: Set() for n in Node})"),
-    "key_bool_enum": Attempt("self.v[K.B] = self.x", type="Map[K, Num]", initial="Map({k: Num(0) for k in K})"),
-    "triple_key": Attempt(type="Map[tuple[Node, Node, Node], bool]", initial="Map({(a, b, c): False for a in Node for b in Node for c in Node})"),
+    "map_in_record": Attempt(
+        "self.v |= {M(Map({k: self.c[k] for k in Node}))}", field="Map[Node, Num]", **MESSAGES
+    ),
+    "map_of_maps": Attempt(
+        type="Map[Node, Map[Node, Num]]",
+        initial="Map({n: Map({m: Num(0) for m in Node}) for n in Node})",
+    ),
+    "seq_in_record": Attempt(
+        "self.v |= {M(self.q)}\nself.q = self.q.append(n)", field="Seq[Idx, Node]", **MESSAGES
+    ),
+    "set_of_sets": Attempt(
+        "self.v |= {self.s}\nself.s |= {n}", type="Set[Set[Node]]", initial="Set()"
+    ),
+    "map_of_sets_of_records": Attempt(
+        "require(self.x == 1)\nself.v[n] |= {V(m, self.x)}",
+        type="Map[Node, Set[V]]",
+        initial="Map({n: Set() for n in Node})",
+    ),
+    "key_bool_enum": Attempt(
+        "self.v[K.B] = self.x", type="Map[K, Num]", initial="Map({k: Num(0) for k in K})"
+    ),
+    "triple_key": Attempt(
+        type="Map[tuple[Node, Node, Node], bool]",
+        initial="Map({(a, b, c): False for a in Node for b in Node for c in Node})",
+    ),
     "max_of_set": Attempt("self.x = max(self.c[k] for k in Node)"),
     "augmented": Attempt("self.x += 1"),
     "model_constant": Attempt("require(self.x < QUORUM)"),
     "map_shift": Attempt(SHIFT, **SLOTS),
-    "option_as_number": Attempt("self.v += 1\nself.x = max(self.x, self.v)", type="Option[Num]", initial="Num(0)"),
+    "option_as_number": Attempt(
+        "self.v += 1\nself.x = max(self.x, self.v)", type="Option[Num]", initial="Num(0)"
+    ),
     "augmented_sequence": Attempt("self.q += self.q"),
     "any_map": Attempt(
         "self.v[n] = self.v[m]", type="Map[Node, K]", initial="f", chosen=", f: Map[Node, K]"
@@ -231,42 +251,89 @@ ACCEPTED = {
 }
 
 REFUSED = {
-    "modulo": (Attempt("self.x = (self.x + 1) % 3"), "write Num(0) + (int(self.x) + 1) % 3", {"act": "self.x = Num(0) + (int(self.x) + 1) % 3"}),
-    "ring": (Attempt("self.x = (self.x + 1) % len(Num)"), "write next_in_ring(self.x)", {"act": "self.x = next_in_ring(self.x)"}),
-    "tail_slice": (Attempt(NOT_EMPTY + "self.q = self.q[1:]"), "write self.q.tail", {"act": NOT_EMPTY + "self.q = self.q.tail"}),
+    "modulo": (
+        Attempt("self.x = (self.x + 1) % 3"),
+        "write Num(0) + (int(self.x) + 1) % 3",
+        {"act": "self.x = Num(0) + (int(self.x) + 1) % 3"},
+    ),
+    "ring": (
+        Attempt("self.x = (self.x + 1) % len(Num)"),
+        "write next_in_ring(self.x)",
+        {"act": "self.x = next_in_ring(self.x)"},
+    ),
+    "tail_slice": (
+        Attempt(NOT_EMPTY + "self.q = self.q[1:]"),
+        "write self.q.tail",
+        {"act": NOT_EMPTY + "self.q = self.q.tail"},
+    ),
     "tail_window": (
         Attempt(NOT_EMPTY + "self.q = self.q.window(Idx(0) + 1, self.q.last)"),
         "write .part(first, last)",
         {"act": NOT_EMPTY + "self.q = self.q.part(2, self.q.last)"},
     ),
-    "short_part": (Attempt(NOT_EMPTY + "self.q = self.q[:1]"), "write self.q.part(first, last)", {"act": NOT_EMPTY + "self.q = self.q.part(1, 1)"}),
-    "in_sequence": (Attempt("self.v = n in self.q"), "write any(entry == n for entry in self.q)", {"act": "self.v = any(entry == n for entry in self.q)"}),
-    "set_of_records_in_record": (Attempt(field="Set[V]", **MESSAGES), "write Map[tuple[Node, Num], bool]", {"field": "Map[tuple[Node, Num], bool]"}),
+    "short_part": (
+        Attempt(NOT_EMPTY + "self.q = self.q[:1]"),
+        "write self.q.part(first, last)",
+        {"act": NOT_EMPTY + "self.q = self.q.part(1, 1)"},
+    ),
+    "in_sequence": (
+        Attempt("self.v = n in self.q"),
+        "write any(entry == n for entry in self.q)",
+        {"act": "self.v = any(entry == n for entry in self.q)"},
+    ),
+    "set_of_records_in_record": (
+        Attempt(field="Set[V]", **MESSAGES),
+        "write Map[tuple[Node, Num], bool]",
+        {"field": "Map[tuple[Node, Num], bool]"},
+    ),
     "bag": (
         Attempt(type="Map[V, Num]", initial="Map({k: Num(0) for k in V})"),
         "Map[tuple[Node, Num], T]",
-        {"type": "Map[tuple[Node, Num], Num]", "initial": "Map({(n, k): Num(0) for n in Node for k in Num})"},
+        {
+            "type": "Map[tuple[Node, Num], Num]",
+            "initial": "Map({(n, k): Num(0) for n in Node for k in Num})",
+        },
     ),
     "subset_quantifier": (
         Attempt(invariant="all(n in t for t in Set[Node] for n in Node)"),
         "write subsets(Node)",
         {"invariant": "all(n in t for t in subsets(Node) for n in Node)"},
     ),
-    "overlap": (Attempt(invariant=OVERLAP.format("Set[Node]")), "write subsets(Node)", {"invariant": OVERLAP.format("subsets(Node)")}),
+    "overlap": (
+        Attempt(invariant=OVERLAP.format("Set[Node]")),
+        "write subsets(Node)",
+        {"invariant": OVERLAP.format("subsets(Node)")},
+    ),
     "choose": (
         Attempt("require(self.s != Set())\nself.c[next(iter(self.s))] = self.x"),
         "make it a parameter",
         {"act": "require(n in self.s)\nself.c[n] = self.x"},
     ),
-    "recursion": (Attempt("self.x = f(self.x)"), "min(...)", {"act": "self.x = min(k for k in Num if k <= self.x)"}),
-    "swap": (Attempt("self.c[n], self.c[m] = self.c[m], self.c[n]"), "name it before", {"act": "old = self.c[n]\nself.c[n] = self.c[m]\nself.c[m] = old"}),
-    "reassign_local": (Attempt("y = self.x\ny = y + 1\nself.x = y"), "choose another name", {"act": "y = self.x\nz = y + 1\nself.x = z"}),
+    "recursion": (
+        Attempt("self.x = f(self.x)"),
+        "min(...)",
+        {"act": "self.x = min(k for k in Num if k <= self.x)"},
+    ),
+    "swap": (
+        Attempt("self.c[n], self.c[m] = self.c[m], self.c[n]"),
+        "name it before",
+        {"act": "old = self.c[n]\nself.c[n] = self.c[m]\nself.c[m] = old"},
+    ),
+    "reassign_local": (
+        Attempt("y = self.x\ny = y + 1\nself.x = y"),
+        "choose another name",
+        {"act": "y = self.x\nz = y + 1\nself.x = z"},
+    ),
     "record_replace": (
         Attempt("require(self.v is not None)\nself.v.x = self.x", type="Option[V]", initial="None"),
         "write self.v = V(n=..., x=...)",
         {"act": "require(self.v is not None)\nself.v = V(n=self.v.n, x=self.x)"},
     ),
-    "plus_in_property": (Attempt(invariant="self.x + 1 > self.x"), "write int(self.x) + 1", {"invariant": "int(self.x) + 1 > self.x"}),
+    "plus_in_property": (
+        Attempt(invariant="self.x + 1 > self.x"),
+        "write int(self.x) + 1",
+        {"invariant": "int(self.x) + 1 > self.x"},
+    ),
     "enabled_as_method": (
         Attempt(invariant="self.a.enabled()"),
         "write enabled(self.a)",
@@ -292,16 +359,36 @@ REFUSED = {
         "write bool(self.s)",
         {"act": "self.v = bool(self.s) and n == m"},
     ),
-    "union_type": (Attempt(type="Set[V | M]", initial="Set()"), "one @record with an enumeration", {"type": "Set[M]", "field": "K"}),
-    "string": (Attempt(type="str", initial='"a"'), "declare an enumeration", {"type": "K", "initial": "K.A"}),
-    "int": (Attempt(type="int", initial="0"), "write its elements as Term(0)", {"type": "Num", "initial": "Num(0)"}),
-    "assert": (Attempt("assert self.x == 0\nself.x = self.x"), "require(condition)", {"act": "require(self.x == 0)\nself.x = self.x"}),
+    "union_type": (
+        Attempt(type="Set[V | M]", initial="Set()"),
+        "one @record with an enumeration",
+        {"type": "Set[M]", "field": "K"},
+    ),
+    "string": (
+        Attempt(type="str", initial='"a"'),
+        "declare an enumeration",
+        {"type": "K", "initial": "K.A"},
+    ),
+    "int": (
+        Attempt(type="int", initial="0"),
+        "write its elements as Term(0)",
+        {"type": "Num", "initial": "Num(0)"},
+    ),
+    "assert": (
+        Attempt("assert self.x == 0\nself.x = self.x"),
+        "require(condition)",
+        {"act": "require(self.x == 0)\nself.x = self.x"},
+    ),
     "loop_set": (
         Attempt("for k in self.s:\n    self.c[k] = self.x"),
         "an `if` inside it",
         {"act": "for k in Node:\n    if k in self.s:\n        self.c[k] = self.x"},
     ),
-    "loop_accumulate": (Attempt("for k in Node:\n    self.x = self.x + 1"), "self.x += sum(... for k in Node)", {"act": "self.x += sum(1 for k in Node)"}),
+    "loop_accumulate": (
+        Attempt("for k in Node:\n    self.x = self.x + 1"),
+        "self.x += sum(... for k in Node)",
+        {"act": "self.x += sum(1 for k in Node)"},
+    ),
     "loop_shift": (
         Attempt("for k in Num:\n    if k < 2:\n        self.v[k] = self.v[k + 1]", **SLOTS),
         "self.v = Map({k: value for k in Num})",
@@ -330,7 +417,10 @@ def test_the_advice(load_spec, name):
 @pytest.mark.parametrize("name", WORKING)
 def test_the_circuits_take_the_same_steps(load_spec, name):
     protocol = load_spec(WORKING[name].text()).P()
-    for state in (*protocol.initial_states(), *(random_state(protocol, random.Random(seed)) for seed in range(3))):
+    for state in (
+        *protocol.initial_states(),
+        *(random_state(protocol, random.Random(seed)) for seed in range(3)),
+    ):
         agree_folded(protocol, state)
 
 
@@ -349,14 +439,22 @@ def test_the_circuits_have_the_same_initial_states(load_spec, name):
 
 @pytest.mark.slow
 def test_the_explorers_find_the_same_states(load_spec):
-    counts = uncompiled("files", 100, *(load_spec(attempt.text()).__file__ for attempt in WORKING.values())).split()
+    counts = uncompiled(
+        "files", 100, *(load_spec(attempt.text()).__file__ for attempt in WORKING.values())
+    ).split()
     assert [int(count) >= 5 for count in counts] == [True] * len(WORKING)
 
 
 @pytest.mark.long
-@pytest.mark.skipif(JAR not in os.environ, reason=f"set {JAR} to the path of tla2tools.jar to run TLC")
+@pytest.mark.skipif(
+    JAR not in os.environ, reason=f"set {JAR} to the path of tla2tools.jar to run TLC"
+)
 @pytest.mark.parametrize("name", WORKING)
 def test_tlc_finds_the_same(load_spec, name):
     protocol = load_spec(WORKING[name].text()).P()
     theirs, whole = judge(protocol), check(protocol, engine="interpreter", properties=())
-    assert (theirs.verdict, theirs.distinct_states, theirs.depth) == (check(protocol, engine="interpreter").verdict, whole.distinct_states, whole.depth)
+    assert (theirs.verdict, theirs.distinct_states, theirs.depth) == (
+        check(protocol, engine="interpreter").verdict,
+        whole.distinct_states,
+        whole.depth,
+    )

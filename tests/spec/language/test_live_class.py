@@ -99,7 +99,9 @@ BROKEN = {
     "mixin": mixin(f"@action\ndef steal{GRAB}"),
     "mixin comes last": mixin(f"@action\ndef steal{GRAB}", "Protocol, Mixin"),
     "invariant of a mixin": mixin("@invariant\ndef idle(self) -> bool: return self.free()"),
-    "mixin replaces a helper": variant("pass", "Lax, Lock", "class Lax:\n    def free(self) -> bool: return True"),
+    "mixin replaces a helper": variant(
+        "pass", "Lax, Lock", "class Lax:\n    def free(self) -> bool: return True"
+    ),
     "mixin replaces an action": variant("pass", "Lax, Lock", f"class Lax:\n    def acquire{GRAB}"),
     "mixin with a variable": variant(
         "pass",
@@ -108,8 +110,14 @@ BROKEN = {
         "    @action\n    def crash(self) -> None: self.up = False\n"
         "    @invariant\n    def alive(self) -> bool: return self.up",
     ),
-    "diamond": lock(below=f"class A(Lock): pass\nclass B(Lock, variant=True):\n    def acquire{GRAB}\nclass Lock(A, B): pass"),
-    "hook without super": lock("class Quiet:\n    def __init_subclass__(cls): pass", f"@action\ndef steal{GRAB}", bases="Quiet, Protocol"),
+    "diamond": lock(
+        below=f"class A(Lock): pass\nclass B(Lock, variant=True):\n    def acquire{GRAB}\nclass Lock(A, B): pass"
+    ),
+    "hook without super": lock(
+        "class Quiet:\n    def __init_subclass__(cls): pass",
+        f"@action\ndef steal{GRAB}",
+        bases="Quiet, Protocol",
+    ),
     "function twice": lock(above=ROOM),
     "function again below": lock(below=ROOM),
     "function under a condition": lock(above=f"if SEATS:\n    {ROOM}\nelse:\n    {NO_ROOM}"),
@@ -129,15 +137,21 @@ BROKEN = {
     "replaced after the class": lock(below="Lock.acquire = grab"),
     "added after the class": lock(below="setattr(Lock, 'steal', action(grab))"),
     "base changed later": lock(below="Base = Lock\nclass Lock(Base): pass\nBase.acquire = grab"),
-    "class decorator": lock(above="def faulty(cls):\n    cls.steal = action(grab)\n    return cls\n@faulty"),
+    "class decorator": lock(
+        above="def faulty(cls):\n    cls.steal = action(grab)\n    return cls\n@faulty"
+    ),
     "decorator renamed": lock("from ionian import action as step", f"@step\ndef steal{GRAB}"),
-    "decorators swapped": lock("witness = invariant", "@witness\ndef idle(self) -> bool: return self.free()"),
+    "decorators swapped": lock(
+        "witness = invariant", "@witness\ndef idle(self) -> bool: return self.free()"
+    ),
     "class twice": lock() + lock(inside=f"@action\ndef steal{GRAB}"),
     "two helpers of one name": lock(
         f"old = has_room\n{NO_ROOM}\nnew, has_room = has_room, old",
         "@invariant\ndef same(self) -> bool: return old(0) == new(0)",
     ),
-    "own type invariant": lock(inside="@invariant\ndef type_invariant(self) -> bool: return self.free()"),
+    "own type invariant": lock(
+        inside="@invariant\ndef type_invariant(self) -> bool: return self.free()"
+    ),
 }
 SOUND = {
     "plain": lock(),
@@ -145,32 +159,49 @@ SOUND = {
         "title: str = 'a lock'\nverbose: bool\nhas: dict\n@property\ndef size(self): return 1\n"
         "def describe(self, *more): print(self)\ndef __repr__(self): return 'lock'"
     ),
-    "abstract base": lock("class Api(abc.ABC):\n    @abc.abstractmethod\n    def free(self): ...", bases="Api, Protocol"),
+    "abstract base": lock(
+        "class Api(abc.ABC):\n    @abc.abstractmethod\n    def free(self): ...",
+        bases="Api, Protocol",
+    ),
     "generic": lock("T = typing.TypeVar('T')", bases="Protocol, typing.Generic[T]"),
     "class wins over its mixin": mixin(f"@action\ndef acquire{GRAB}"),
-    "private helpers are apart": lock(below="class Other(Lock):\n    def __taken(self) -> int: return 2\nLock = Other"),
+    "private helpers are apart": lock(
+        below="class Other(Lock):\n    def __taken(self) -> int: return 2\nLock = Other"
+    ),
     "mended below": lock(above="SEATS = 2", below="SEATS = 1"),
     "deleted": lock(inside=f"@action\ndef steal{GRAB}", below="del Lock.steal"),
     "decorator that returns its function": lock(f"@typing.final\n{NO_ROOM}"),
     "unused attribute": lock(inside="describe = lambda self: 'lock'"),
     "switch": lock("CAREFUL = True", "@invariant\ndef careful(self) -> bool: return CAREFUL"),
-    "record twice": with_value("@record\nclass R:\n    a: Node\n@record\nclass R:\n    b: bool", "R(True).b"),
-    "record with a method": with_value("@record\nclass R:\n    b: bool\n    def __str__(self): return 'r'", "R(True)"),
+    "record twice": with_value(
+        "@record\nclass R:\n    a: Node\n@record\nclass R:\n    b: bool", "R(True).b"
+    ),
+    "record with a method": with_value(
+        "@record\nclass R:\n    b: bool\n    def __str__(self): return 'r'", "R(True)"
+    ),
     "sort that sorts": lock("Node.__lt__ = lambda a, b: a.number < b.number"),
-    "frozen dataclass": with_value("@dataclasses.dataclass(frozen=True)\nclass R:\n    b: bool", "R(True)"),
+    "frozen dataclass": with_value(
+        "@dataclasses.dataclass(frozen=True)\nclass R:\n    b: bool", "R(True)"
+    ),
     "enumeration of numbers": with_value("class E(enum.IntEnum):\n    A = 1", "E.A"),
 }
 EQUAL = "    def __eq__(self, other): return False  # here"
 REFUSED = {
-    "uses names of the function around it": lock(below="has_room = functools.wraps(has_room)(logged(has_room))"),
+    "uses names of the function around it": lock(
+        below="has_room = functools.wraps(has_room)(logged(has_room))"
+    ),
     "`steal` runs `wrapper`": mixin(f"@logged\n@action\ndef steal{GRAB}"),
     "`init` runs `wrapper`": variant("@logged\ndef init(self) -> None: super().init()"),
     "`acquire` runs `wrapper`": lock(below="Lock.acquire = logged(Lock.acquire)"),
     "is a lambda": lock(below="Lock.free = lambda self: True  # here"),
     "Python finds None": variant("exclusive = None  # here"),
-    "Python finds a `partialmethod`": lock(inside="steal = action(functools.partialmethod(grab))  # here"),
+    "Python finds a `partialmethod`": lock(
+        inside="steal = action(functools.partialmethod(grab))  # here"
+    ),
     "Python finds a `staticmethod`": lock(below="Lock.free = staticmethod(always)  # here"),
-    "would hide the @invariant": variant("@witness\ndef exclusive(self) -> bool: return True  # here"),
+    "would hide the @invariant": variant(
+        "@witness\ndef exclusive(self) -> bool: return True  # here"
+    ),
     "would replace the method": lock(below=f"class Lock(Lock):\n    def acquire{GRAB}  # here"),
     "belongs to no class": lock(below="@invariant  # here\ndef idle(self) -> bool: return False"),
     "has a default value": lock(below="def has_room(taken: int = 0) -> bool: return True  # here"),
@@ -180,13 +211,19 @@ REFUSED = {
     "the constant `f` has a value": lock(inside="f: Constant\nf = 2  # here"),
     "`R` defines `__eq__`": with_value(f"@record\nclass R:\n    b: bool\n{EQUAL}", "R(True)"),
     "`E` defines `__eq__`": with_value(f"class E(enum.Enum):\n    A = 1\n{EQUAL}", "E.A"),
-    "`T` defines `__add__`": with_value("class T(Ordered):\n    def __add__(self, n): return self  # here", "T(0)"),
-    "is not compared by its fields": with_value("@dataclasses.dataclass(frozen=True, eq=False)\nclass R:  # here\n    b: bool", "R(True)"),
+    "`T` defines `__add__`": with_value(
+        "class T(Ordered):\n    def __add__(self, n): return self  # here", "T(0)"
+    ),
+    "is not compared by its fields": with_value(
+        "@dataclasses.dataclass(frozen=True, eq=False)\nclass R:  # here\n    b: bool", "R(True)"
+    ),
     "another class called R": lock(
         "@record\nclass R:\n    b: bool\nS = R\n@record\nclass R:\n    b: bool",
         "@invariant\ndef same(self) -> bool: return R(True) == S(True)  # here",
     ),
-    "`SEATS` is not a value": lock(inside="@action\ndef odd(self) -> None:\n    for SEATS in Node: pass\n    require(SEATS == 1)  # here"),
+    "`SEATS` is not a value": lock(
+        inside="@action\ndef odd(self) -> None:\n    for SEATS in Node: pass\n    require(SEATS == 1)  # here"
+    ),
 }
 
 
@@ -239,7 +276,9 @@ def test_a_replaced_builtin_is_refused(load_spec, monkeypatch):
 
 
 def test_quorums_under_another_name(load_spec):
-    text = lock("from ionian import Quorum as Q", "@action\ndef meet(self, q: Q[Node]) -> None: pass")
+    text = lock(
+        "from ionian import Quorum as Q", "@action\ndef meet(self, q: Q[Node]) -> None: pass"
+    )
     (parameter,) = load_spec(text).Lock.ir.action("meet").parameters
     assert isinstance(parameter.domain, ir.QuorumDomain)
 
@@ -250,7 +289,9 @@ def first_of_its_name(code, text):
 
 
 def protocols_only(cls, base):
-    return [owner for owner in reversed(cls.__mro__) if issubclass(owner, base) and owner is not base]
+    return [
+        owner for owner in reversed(cls.__mro__) if issubclass(owner, base) and owner is not base
+    ]
 
 
 def without_the_last_action(cls, definitions, parse=parser._protocol):
@@ -277,7 +318,9 @@ UNDONE = {
 
 
 @pytest.mark.parametrize("name", UNDONE)
-def test_the_witness_alone_catches_a_parser_that_reads_another_program(name, load_spec, monkeypatch):
+def test_the_witness_alone_catches_a_parser_that_reads_another_program(
+    name, load_spec, monkeypatch
+):
     monkeypatch.setattr(*UNDONE[name])
     cls = load_spec(BROKEN[name]).Lock
     with pytest.raises(SpecError) as caught:

@@ -46,7 +46,9 @@ def test_enabled_steps_in_order() -> None:
     (state,) = paxos.initial_states()
     assert [str(s) for s in paxos.enabled(state)] == ["phase_1a(b=0)", "phase_1a(b=1)"]
     after = paxos.step(state, Step("phase_1a", (("b", Ballot(1)),)))
-    assert [str(s) for s in paxos.enabled(after)][2:] == [f"phase_1b(a={a}, m=Prepare(ballot=1))" for a in ("a1", "a2", "a3")]
+    assert [str(s) for s in paxos.enabled(after)][2:] == [
+        f"phase_1b(a={a}, m=Prepare(ballot=1))" for a in ("a1", "a2", "a3")
+    ]
 
 
 def test_a_step_changes_only_what_it_says() -> None:
@@ -69,7 +71,10 @@ def test_states_are_immutable_and_hashable() -> None:
         state.max_bal = None
     with pytest.raises(TypeError, match="a state is immutable: take a step to get another one"):
         state.max_bal[Acceptor(0)] = Ballot(0)
-    with pytest.raises(AttributeError, match="no variable `ballots`; the state has max_bal, max_vote, prepares, promises, accepts, accepteds"):
+    with pytest.raises(
+        AttributeError,
+        match="no variable `ballots`; the state has max_bal, max_vote, prepares, promises, accepts, accepteds",
+    ):
         _ = state.ballots
     before = repr(state)
     list(paxos.successors(state))
@@ -97,15 +102,24 @@ def test_without_a_rule() -> None:
 
 
 def test_an_unknown_rule() -> None:
-    with pytest.raises(SpecError, match="^Consensus has no rule `choose twice`; its rules are choose-only-once; did you mean `choose-only-once`.$"):
+    with pytest.raises(
+        SpecError,
+        match="^Consensus has no rule `choose twice`; its rules are choose-only-once; did you mean `choose-only-once`.$",
+    ):
         Consensus(without=("choose twice",))
 
 
 @pytest.mark.parametrize(
     ("scope", "message"),
     [
-        (Scope(acceptor=3, ballot=2), "the scope has no size for `value`; write Scope(acceptor=3, ballot=2, value=2)"),
-        (Scope(acceptor=3, ballot=2, value=2, node=1), "Paxos has no sort `node`; its sorts are acceptor, ballot, value"),
+        (
+            Scope(acceptor=3, ballot=2),
+            "the scope has no size for `value`; write Scope(acceptor=3, ballot=2, value=2)",
+        ),
+        (
+            Scope(acceptor=3, ballot=2, value=2, node=1),
+            "Paxos has no sort `node`; its sorts are acceptor, ballot, value",
+        ),
     ],
 )
 def test_a_scope_for_another_protocol(scope: Scope, message: str) -> None:
@@ -140,7 +154,9 @@ class Careless(Paxos, variant=True):
 def test_a_variant_replaces_actions_and_adds_guards(load_spec: Callable[[str], ModuleType]) -> None:
     careless = load_spec(VARIANT).Careless(SCOPE)
     (start,) = careless.initial_states()
-    assert [str(step) for step, after in careless.successors(start) if after != start] == ["phase_1a(b=0)"]
+    assert [str(step) for step, after in careless.successors(start) if after != start] == [
+        "phase_1a(b=0)"
+    ]
     assert [a.name for a in careless.ir.actions] == [a.name for a in Paxos.ir.actions]
     assert careless.ir.action("phase_2b") == Paxos.ir.action("phase_2b")
 
@@ -168,10 +184,14 @@ class Countdown(Protocol):
 '''
 
 
-def test_a_scope_without_an_element_that_the_spec_names(load_spec: Callable[[str], ModuleType]) -> None:
+def test_a_scope_without_an_element_that_the_spec_names(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
     countdown = load_spec(COUNTDOWN).Countdown
     assert [state.left for state in countdown(Scope(left=4)).initial_states()] == [3]
-    with pytest.raises(ScopeError, match=r"\.py:15:21: Left\(3\) lies outside the scope; write left=4 or more"):
+    with pytest.raises(
+        ScopeError, match=r"\.py:15:21: Left\(3\) lies outside the scope; write left=4 or more"
+    ):
         countdown(Scope(left=3))
 
 
@@ -182,26 +202,41 @@ def test_the_default_scope() -> None:
 def test_quorum_systems_plug_in() -> None:
     paxos = Paxos(SCOPE, quorums={"acceptor": explicit([1])})
     (state,) = paxos.initial_states()
-    for text in ("phase_1a(b=0)", "phase_1b(a=a1, m=Prepare(ballot=0))", "phase_2a(b=0, v=v1, q={a1})"):
+    for text in (
+        "phase_1a(b=0)",
+        "phase_1b(a=a1, m=Prepare(ballot=0))",
+        "phase_2a(b=0, v=v1, q={a1})",
+    ):
         state = paxos.step(state, next(s for s in paxos.enabled(state) if str(s) == text))
     assert len(state.accepts) == 1
 
 
 def test_the_names_of_sorts_in_a_scope() -> None:
-    assert [sort_option(name) for name in ("Node", "DataManager", "TLog")] == ["node", "data_manager", "tlog"]
+    assert [sort_option(name) for name in ("Node", "DataManager", "TLog")] == [
+        "node",
+        "data_manager",
+        "tlog",
+    ]
 
 
 def test_a_mapping_gives_a_state_of_the_protocol_above() -> None:
     paxos = Paxos(SCOPE)
     (state,) = paxos.initial_states()
     (refinement,) = paxos.ir.refinements
-    assert repr(paxos.mapped(refinement, state)) == "votes = {}\nmax_bal = {a1: None, a2: None, a3: None}"
+    assert (
+        repr(paxos.mapped(refinement, state))
+        == "votes = {}\nmax_bal = {a1: None, a2: None, a3: None}"
+    )
 
 
 def test_the_values_of_a_state() -> None:
     paxos = Paxos(SCOPE)
     (state,) = paxos.initial_states()
-    steps = ["phase_1a(b=0)", "phase_1b(a=a1, m=Prepare(ballot=0))", "phase_1b(a=a2, m=Prepare(ballot=0))"]
+    steps = [
+        "phase_1a(b=0)",
+        "phase_1b(a=a1, m=Prepare(ballot=0))",
+        "phase_1b(a=a2, m=Prepare(ballot=0))",
+    ]
     steps += ["phase_2a(b=0, v=v1, q={a1, a2})", "phase_2b(a=a3, m=Accept(ballot=0, value=v1))"]
     for text in steps:
         state = paxos.step(state, next(s for s in paxos.enabled(state) if str(s) == text))
@@ -246,7 +281,9 @@ class Counter(Protocol):
 '''
 
 
-def test_a_step_out_of_the_scope_is_not_enabled_and_one_without_a_value_is_an_error(load_spec: Callable[[str], ModuleType]) -> None:
+def test_a_step_out_of_the_scope_is_not_enabled_and_one_without_a_value_is_an_error(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
     counter = load_spec(COUNTER).Counter()
     lowest, _, highest = counter.initial_states()
     with pytest.raises(NotEnabled, match=r"^up\(\) is not enabled$"):
@@ -257,7 +294,9 @@ def test_a_step_out_of_the_scope_is_not_enabled_and_one_without_a_value_is_an_er
         counter.step(lowest, Step("down", ()))
 
 
-def test_a_sort_that_only_a_property_mentions_belongs_to_the_scope(load_spec: Callable[[str], ModuleType]) -> None:
+def test_a_sort_that_only_a_property_mentions_belongs_to_the_scope(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
     counter = load_spec(COUNTER).Counter()
     assert list(counter.sort_names()) == ["colour", "count"]
     assert all(counter.holds(counter.ir.properties[0], state) for state in counter.initial_states())
@@ -312,10 +351,14 @@ def test_a_parameter_drawn_from_an_entry_of_a_map(load_spec: Callable[[str], Mod
     (state,) = post.initial_states()
     assert "read" not in {s.action for s in post.enabled(state)}
     state = post.step(state, next(s for s in post.enabled(state) if str(s) == "send(n=n1, to=n2)"))
-    assert [str(s) for s in post.enabled(state) if s.action == "read"] == ["read(n=n2, m=Letter(sender=n1))"]
+    assert [str(s) for s in post.enabled(state) if s.action == "read"] == [
+        "read(n=n2, m=Letter(sender=n1))"
+    ]
 
 
-def test_the_elements_added_to_a_set_are_evaluated_before_it_changes(load_spec: Callable[[str], ModuleType]) -> None:
+def test_the_elements_added_to_a_set_are_evaluated_before_it_changes(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
     post = load_spec(POST).Post()
     (state,) = post.initial_states()
     assert {len(post.step(state, s).met) for s in post.enabled(state) if s.action == "meet"} == {1}

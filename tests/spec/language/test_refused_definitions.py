@@ -44,15 +44,30 @@ MEMBERS = [
         "net: Option[«Channels[Node, Message]]",
         "channels must be a variable of their own; declare it as Channels[Node, Message] for a channel to each node, or Channels[tuple[Node, Node], Message] for one from each node to each",
     ),
-    ("net: Lossy[Channels[Node, Node]]\n«def lose_net(self) -> None:\n    pass", "a fault of `net` already has the name `lose_net`; choose another name"),
-    ("f: Constant = «1", "the constant `f` has a value here; set it in `default_scope`: Scope(f=1)"),
+    (
+        "net: Lossy[Channels[Node, Node]]\n«def lose_net(self) -> None:\n    pass",
+        "a fault of `net` already has the name `lose_net`; choose another name",
+    ),
+    (
+        "f: Constant = «1",
+        "the constant `f` has a value here; set it in `default_scope`: Scope(f=1)",
+    ),
     (
         "f: Constant\n@action\ndef go(self, n: Node) -> None:\n    «self.f = 1",
         "`f` is a constant, which the scope sets; remove this line, and write Scope(f=...)",
     ),
-    ("f: Constant\n@action\ndef go(self, n: Node) -> None:\n    require(«f > 1)", "`f` is a constant of the protocol; write self.f, in a method"),
-    ("x: «int", "`int` has no bound; declare `class Term(Ordered)` and write its elements as Term(0); for a fixed number, use `Constant`"),
-    ("x: «str", "`str` has no bound; declare an enumeration, or `class Value(Sort)`; the scope sets how many elements it has"),
+    (
+        "f: Constant\n@action\ndef go(self, n: Node) -> None:\n    require(«f > 1)",
+        "`f` is a constant of the protocol; write self.f, in a method",
+    ),
+    (
+        "x: «int",
+        "`int` has no bound; declare `class Term(Ordered)` and write its elements as Term(0); for a fixed number, use `Constant`",
+    ),
+    (
+        "x: «str",
+        "`str` has no bound; declare an enumeration, or `class Value(Sort)`; the scope sets how many elements it has",
+    ),
     (
         "x: «dict[Node, Term]",
         "`dict[Node, Term]` is not a type that a spec can use; use Map[K, V]",
@@ -74,22 +89,46 @@ MEMBERS = [
         "x: Set[«Set[Message]]",
         "`Set[Message]` is inside another type; write Map[tuple[Node, Term], bool], which says of each Message whether it is a member",
     ),
-    ("x: Option[«Option[Node]]", "`Option[Option[Node]]` is an Option of an Option; write Option[Node]"),
+    (
+        "x: Option[«Option[Node]]",
+        "`Option[Option[Node]]` is an Option of an Option; write Option[Node]",
+    ),
     ("x: Set[«Option[Node]]", "a set cannot hold None, as `Option[Node]` can; write Set[Node]"),
-    ("x: Seq[«Node, Term]", "`Node` cannot be the index of a sequence; declare `class Index(Position)` and write Seq[Index, T]"),
+    (
+        "x: Seq[«Node, Term]",
+        "`Node` cannot be the index of a sequence; declare `class Index(Position)` and write Seq[Index, T]",
+    ),
     ("x: Map[«Nodes, Term]", "unknown name `Nodes`; did you mean `Node`?"),
-    ("x: «Ordered", "`Ordered` is the base class of sorts, not a sort; declare your own: `class Term(Ordered)`"),
-    ("x: «Sort", "`Sort` is the base class of sorts, not a sort; declare your own: `class Node(Sort)`"),
-    ("x: «'Map[Node, ['", "`Map[Node, [` is not a type that a spec can use; use bool, a sort, an enumeration, a @record, Option, Set, Seq, Window or Map"),
-    ("x: bool = «True", "the variable `x` has a value in the class body; set it in `init`: self.x = True"),
-    ("«x: bool", "`init` does not set the variable `x`; add `self.x = ...` to it, outside any `if`"),
+    (
+        "x: «Ordered",
+        "`Ordered` is the base class of sorts, not a sort; declare your own: `class Term(Ordered)`",
+    ),
+    (
+        "x: «Sort",
+        "`Sort` is the base class of sorts, not a sort; declare your own: `class Node(Sort)`",
+    ),
+    (
+        "x: «'Map[Node, ['",
+        "`Map[Node, [` is not a type that a spec can use; use bool, a sort, an enumeration, a @record, Option, Set, Seq, Window or Map",
+    ),
+    (
+        "x: bool = «True",
+        "the variable `x` has a value in the class body; set it in `init`: self.x = True",
+    ),
+    (
+        "«x: bool",
+        "`init` does not set the variable `x`; add `self.x = ...` to it, outside any `if`",
+    ),
     (
         "boxes: Map[Node, Set[Message]]\n\n@action\ndef other(self, m: «Message) -> None:\n    require(m in self.boxes[m.sender])",
         "the parameter `m: Message` would go through every possible Message; start the action with require(m in self.x), where x is a set of them",
     ),
     ("«flag: bool", "`flag` is defined twice; rename one of the two"),
     ("«scope: bool", "Ionian uses the name `scope` itself; choose another name"),
-    ("«class Inner: pass", "`class Inner:` is not allowed in the class body of a protocol; only variables (name: type) and methods are"),
+    (
+        "«class Inner: pass",
+        "`class Inner:` is not allowed in the class body of a protocol; only variables (name: type) and methods are",
+    ),
     (
         "@action\ndef other(self, m: «Message) -> None:\n    self.flag = True",
         "the parameter `m: Message` would go through every possible Message; start the action with require(m in self.x), where x is a set of them",
@@ -98,7 +137,10 @@ MEMBERS = [
         "@action\ndef other(self, m: «Message) -> None:\n    require(m in self.sent - self.sent)",
         "the parameter `m: Message` would go through every possible Message; start the action with require(m in self.x), where x is a set of them",
     ),
-    ("@action\ndef other(self, «m) -> None:\n    self.flag = True", "the parameter `m` has no type; write m: Node, or another sort, a @record or Quorum[Node]"),
+    (
+        "@action\ndef other(self, «m) -> None:\n    self.flag = True",
+        "the parameter `m` has no type; write m: Node, or another sort, a @record or Quorum[Node]",
+    ),
     (
         "@action\ndef other(self, t: «int) -> None:\n    self.flag = True",
         "`int` has no bound; declare `class Term(Ordered)` and write its elements as Term(0); for a fixed number, use `Constant`",
@@ -115,9 +157,18 @@ MEMBERS = [
         "@action\ndef other(self, n: Node = «None) -> None:\n    self.flag = True",
         "a parameter of `other` has a default value; remove it",
     ),
-    ("@action\ndef other(self, q: «Quorum[Role]) -> None:\n    self.flag = True", "`Role` has no quorums; only an unordered sort has quorums, such as Node"),
-    ("@action\n«def other() -> None:\n    pass", "`other` has no `self`; make `self` its first parameter"),
-    ("@action\ndef other(self) -> «bool:\n    self.flag = True", "the action `other` returns bool; an action returns nothing: write `-> None`"),
+    (
+        "@action\ndef other(self, q: «Quorum[Role]) -> None:\n    self.flag = True",
+        "`Role` has no quorums; only an unordered sort has quorums, such as Node",
+    ),
+    (
+        "@action\n«def other() -> None:\n    pass",
+        "`other` has no `self`; make `self` its first parameter",
+    ),
+    (
+        "@action\ndef other(self) -> «bool:\n    self.flag = True",
+        "the action `other` returns bool; an action returns nothing: write `-> None`",
+    ),
     (
         "@action\ndef other(self, n: Node) -> None:\n    «require(n in self.seen)",
         "this guard depends on history (`seen`); only properties and other history variables may read a variable marked History[...]",
@@ -126,7 +177,10 @@ MEMBERS = [
         "@action\n@«invariant\ndef other(self) -> bool:\n    return True",
         "`@invariant` is not allowed on `other`; a method has at most one of @action, @refines, @invariant, @action_property, @witness, @may_end, @eventually, @leads_to, @infinitely_often, @eventually_always, @constraint, @lemma, @lane",
     ),
-    ("@leads_to\ndef other(self) -> «bool:\n    return True", "`other` returns bool; with @leads_to, write `-> tuple[bool, bool]`"),
+    (
+        "@leads_to\ndef other(self) -> «bool:\n    return True",
+        "`other` returns bool; with @leads_to, write `-> tuple[bool, bool]`",
+    ),
     (
         "@leads_to\ndef other(self) -> tuple[bool, bool]:\n    «return self.flag",
         "`other` does not return two conditions; write `return p, q`: whenever p is true, q is true then or later",
@@ -135,17 +189,26 @@ MEMBERS = [
         "@eventually\ndef other(self, «s: Set[Node]) -> bool:\n    return self.flag",
         "the parameter `s` of `other` is a Set[Node]; use a sort, an enumeration or bool",
     ),
-    ("@action\n«async def other(self) -> None:\n    pass", "`async def other` is not allowed in a spec; an action is atomic: write `def other`"),
+    (
+        "@action\n«async def other(self) -> None:\n    pass",
+        "`async def other` is not allowed in a spec; an action is atomic: write `def other`",
+    ),
     (
         "@«staticmethod\ndef other(n: Node) -> bool:\n    return True",
         "`@staticmethod` is not allowed on `other`; a method has at most one of @action, @refines, @invariant, @action_property, @witness, @may_end, @eventually, @leads_to, @infinitely_often, @eventually_always, @constraint, @lemma, @lane",
     ),
-    ("«def helper(self):\n    return True", "`helper` does not say what it returns; add `-> bool` or another type, or `-> None` if it changes variables"),
+    (
+        "«def helper(self):\n    return True",
+        "`helper` does not say what it returns; add `-> bool` or another type, or `-> None` if it changes variables",
+    ),
     (
         "«def helper(self) -> bool:\n    return self.helper()",
         "`helper` calls itself; use all(...), any(...), sum(...), min(...) or max(...) instead of recursion",
     ),
-    ("«def helper(self) -> bool:\n    '''Nothing.'''", "a method that returns a value must end with `return` in every branch; add `return ...`"),
+    (
+        "«def helper(self) -> bool:\n    '''Nothing.'''",
+        "a method that returns a value must end with `return` in every branch; add `return ...`",
+    ),
     (
         "«def helper(self) -> bool:\n    if self.flag:\n        return True",
         "a method that returns a value must end with `return` in every branch; add `return ...`",
@@ -158,13 +221,22 @@ MEMBERS = [
         "def helper(self) -> bool:\n    return True\n\n@invariant\ndef good(self) -> bool:\n    return «self.helpr()",
         "unknown method `helpr`; did you mean `helper`?",
     ),
-    ("def helper(self) -> bool:\n    return True\n    «return False", "this line comes after `return` and never runs; remove it"),
+    (
+        "def helper(self) -> bool:\n    return True\n    «return False",
+        "this line comes after `return` and never runs; remove it",
+    ),
     (
         "def helper(self) -> bool:\n    return «self.other(self.flag)\n\ndef other(self) -> bool:\n    return True",
         "`other` takes 0 arguments by position, got 1 argument; write self.other()",
     ),
-    ("@invariant\n«def good(self, n: Node) -> bool:\n    return True", "the invariant `good` has the parameters (self, n); it takes self only"),
-    ("@invariant\ndef good(self) -> «Node:\n    return True", "the invariant `good` returns Node; a property is true or false: write `-> bool`"),
+    (
+        "@invariant\n«def good(self, n: Node) -> bool:\n    return True",
+        "the invariant `good` has the parameters (self, n); it takes self only",
+    ),
+    (
+        "@invariant\ndef good(self) -> «Node:\n    return True",
+        "the invariant `good` returns Node; a property is true or false: write `-> bool`",
+    ),
     (
         "def up(self, x: Term) -> Term:\n    return x + 1\n\n@invariant\ndef good(self) -> bool:\n    return all(«self.up(self.term[n]) == 0 for n in Node)",
         "a property cannot call `up`, which may exceed the scope; let it return a plain number, as in `-> int` and int(x) + 1",
@@ -205,9 +277,18 @@ MEMBERS = [
 
 # Whole modules after the declarations.
 MODULES = [
-    ("«class P(Protocol):\n    x: bool\n", "P has no initial state; add a method `def init(self) -> None` that sets every variable"),
-    ("«class P(Protocol):\n    x: bool\n\n    def init(self) -> None:\n        self.x = False\n", "P has no actions; add a method marked @action"),
-    ("«class P(Protocol):\n    def init(self) -> None:\n        pass\n", "P has no variables; declare one in the class body: `leader: Option[Node]`"),
+    (
+        "«class P(Protocol):\n    x: bool\n",
+        "P has no initial state; add a method `def init(self) -> None` that sets every variable",
+    ),
+    (
+        "«class P(Protocol):\n    x: bool\n\n    def init(self) -> None:\n        self.x = False\n",
+        "P has no actions; add a method marked @action",
+    ),
+    (
+        "«class P(Protocol):\n    def init(self) -> None:\n        pass\n",
+        "P has no variables; declare one in the class body: `leader: Option[Node]`",
+    ),
     (
         "class P(Protocol):\n    x: bool\n    y: bool\n\n    def init(self) -> None:\n        self.x = False\n        self.y = «self.x\n\n    @action\n    def act(self) -> None:\n        self.x = True\n",
         "`init` cannot read `self.x`; write the initial value itself",
@@ -232,7 +313,10 @@ MODULES = [
         "@record\nclass R:\n    next: Option[«R]\n\n\nclass P(Protocol):\n    x: Set[R]\n",
         "the record `R` contains itself; use an element of a sort to refer to another record",
     ),
-    ("@record\n«class R:\n    pass\n\n\nclass P(Protocol):\n    x: Set[R]\n", "the record `R` has no fields; add one, or use a bool or an enumeration instead"),
+    (
+        "@record\n«class R:\n    pass\n\n\nclass P(Protocol):\n    x: Set[R]\n",
+        "the record `R` has no fields; add one, or use a bool or an enumeration instead",
+    ),
     (
         "import dataclasses\n\n\n@dataclasses.dataclass\n«class R:\n    n: Node\n\n\nclass P(Protocol):\n    x: Set[R]\n",
         "`R` is a dataclass, not a record; decorate it with @record alone, and give it no base class",
@@ -241,7 +325,10 @@ MODULES = [
         "class E(enum.Enum):\n    A = 1\n    B = 1\n\n\nclass P(Protocol):\n    x: «E\n",
         "two members of the enumeration `E` have the same value; give each member its own",
     ),
-    ("class E(enum.Enum):\n    pass\n\n\nclass P(Protocol):\n    x: «E\n", "the enumeration `E` has no members; add at least one"),
+    (
+        "class E(enum.Enum):\n    pass\n\n\nclass P(Protocol):\n    x: «E\n",
+        "the enumeration `E` has no members; add at least one",
+    ),
 ]
 
 # Functions of the module that an action of `Example` calls as `helper(n)`.
@@ -250,15 +337,27 @@ FUNCTIONS = [
         "«def helper(n: Node) -> bool:\n    return helper(n)",
         "`helper` calls itself; use all(...), any(...), sum(...), min(...) or max(...) instead of recursion",
     ),
-    ("def helper(*«n: Node) -> bool:\n    return True", "the parameter `n` of `helper` uses `*`, `**` or `/`; write n: type"),
-    ("def helper(n: Node) -> bool:\n    return «self.flag", "a function outside the class has no `self`; write it as a method of the protocol"),
-    ("«def helper(n: Node):\n    return True", "`helper` does not say what it returns; add `-> bool` or another type, or `-> None` if it changes variables"),
+    (
+        "def helper(*«n: Node) -> bool:\n    return True",
+        "the parameter `n` of `helper` uses `*`, `**` or `/`; write n: type",
+    ),
+    (
+        "def helper(n: Node) -> bool:\n    return «self.flag",
+        "a function outside the class has no `self`; write it as a method of the protocol",
+    ),
+    (
+        "«def helper(n: Node):\n    return True",
+        "`helper` does not say what it returns; add `-> bool` or another type, or `-> None` if it changes variables",
+    ),
     ("def helper(n: Node) -> Set[Node]:\n    return «{n}", BARE),
     (
         "def helper(n: Option[Node]) -> Node:\n    if n is None:\n        return «n\n    return n",
         "`n` may be None, but a value of type Node is needed here; first check that `n is not None`",
     ),
-    ("def helper(«n) -> bool:\n    return True", "the parameter `n` has no type; write n: Node, or another sort, a @record or Quorum[Node]"),
+    (
+        "def helper(«n) -> bool:\n    return True",
+        "the parameter `n` has no type; write n: Node, or another sort, a @record or Quorum[Node]",
+    ),
 ]
 
 
@@ -301,40 +400,70 @@ EXTENSIONS = [
 
 
 @pytest.mark.parametrize(("text", "message"), MEMBERS, ids=[text for text, _ in MEMBERS])
-def test_a_member_is_refused(load_spec: Callable[[str], ModuleType], text: str, message: str) -> None:
-    found, place = refusal(load_spec, DECLARATIONS + ABSTRACT + EXAMPLE + "        self.flag = True\n\n" + indent(text, " " * 4) + "\n")
+def test_a_member_is_refused(
+    load_spec: Callable[[str], ModuleType], text: str, message: str
+) -> None:
+    found, place = refusal(
+        load_spec,
+        DECLARATIONS
+        + ABSTRACT
+        + EXAMPLE
+        + "        self.flag = True\n\n"
+        + indent(text, " " * 4)
+        + "\n",
+    )
     assert found == place + message
 
 
 @pytest.mark.parametrize(("text", "message"), MODULES, ids=[text for text, _ in MODULES])
-def test_a_module_is_refused(load_spec: Callable[[str], ModuleType], text: str, message: str) -> None:
+def test_a_module_is_refused(
+    load_spec: Callable[[str], ModuleType], text: str, message: str
+) -> None:
     found, place = refusal(load_spec, DECLARATIONS + text)
     assert found == place + message
 
 
 @pytest.mark.parametrize(("text", "message"), EXTENSIONS, ids=[text for text, _ in EXTENSIONS])
-def test_an_extension_is_refused(load_spec: Callable[[str], ModuleType], text: str, message: str) -> None:
-    extension = '\n\nclass Extended(Example):\n    """The protocol with more history."""\n\n' + indent(text, " " * 4) + "\n"
-    found, place = refusal(load_spec, DECLARATIONS + EXAMPLE + "        self.flag = True\n" + extension)
+def test_an_extension_is_refused(
+    load_spec: Callable[[str], ModuleType], text: str, message: str
+) -> None:
+    extension = (
+        '\n\nclass Extended(Example):\n    """The protocol with more history."""\n\n'
+        + indent(text, " " * 4)
+        + "\n"
+    )
+    found, place = refusal(
+        load_spec, DECLARATIONS + EXAMPLE + "        self.flag = True\n" + extension
+    )
     assert found == place + message
 
 
 @pytest.mark.parametrize(("text", "message"), FUNCTIONS, ids=[text for text, _ in FUNCTIONS])
-def test_a_function_is_refused(load_spec: Callable[[str], ModuleType], text: str, message: str) -> None:
-    found, place = refusal(load_spec, DECLARATIONS + text + "\n\n\n" + EXAMPLE + "        require(helper(n))\n")
+def test_a_function_is_refused(
+    load_spec: Callable[[str], ModuleType], text: str, message: str
+) -> None:
+    found, place = refusal(
+        load_spec, DECLARATIONS + text + "\n\n\n" + EXAMPLE + "        require(helper(n))\n"
+    )
     assert found == place + message
 
 
-def test_the_message_begins_with_a_short_path(load_spec: Callable[[str], ModuleType], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_message_begins_with_a_short_path(
+    load_spec: Callable[[str], ModuleType], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.chdir(tmp_path)
     with pytest.raises(SpecError) as caught:
         load_spec(DECLARATIONS + EXAMPLE + "        x = 1.5\n")
     file = Path(caught.value.file)
     assert file.parent == tmp_path
-    assert str(caught.value).startswith(f"{file.name}:{caught.value.line}:13: `1.5` is not allowed in a spec; ")
+    assert str(caught.value).startswith(
+        f"{file.name}:{caught.value.line}:13: `1.5` is not allowed in a spec; "
+    )
 
 
-def test_a_file_of_ionian_is_named_as_in_the_repository(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_a_file_of_ionian_is_named_as_in_the_repository(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
     monkeypatch.chdir(tmp_path)
     assert short_path(spec.consensus.__file__) == "spec/consensus.py"
     assert short_path("/no/folder/of/ours.py") == "/no/folder/of/ours.py"

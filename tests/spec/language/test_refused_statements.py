@@ -25,17 +25,32 @@ UNGUARDED = [
     ("self.log = self.log.append(Message(«self.leader, Term(0)))", LEADER),
     ("require(«self.leader in self.votes)", LEADER),
     ("x = self.leader\nself.votes |= {«x}", LOCAL),
-    ("self.votes |= {«self.leader if self.flag else n}".replace("«self.leader", "«self.leader"), LEADER),
+    (
+        "self.votes |= {«self.leader if self.flag else n}".replace("«self.leader", "«self.leader"),
+        LEADER,
+    ),
     ("if self.leader is None:\n    self.votes |= {«self.leader}", LEADER),
     ("if self.leader is not None:\n    self.flag = True\nself.votes |= {«self.leader}", LEADER),
-    ("if self.leader is not None:\n    self.flag = True\nelse:\n    self.votes |= {«self.leader}", LEADER),
+    (
+        "if self.leader is not None:\n    self.flag = True\nelse:\n    self.votes |= {«self.leader}",
+        LEADER,
+    ),
     ("if self.leader is not None or self.flag:\n    self.votes |= {«self.leader}", LEADER),
     ("if not (self.leader is not None and self.flag):\n    self.votes |= {«self.leader}", LEADER),
     ("require(self.leader is not None or «self.leader in self.votes)", LEADER),
-    ('require(self.leader is not None, rule="a rule may be removed")\nself.votes |= {«self.leader}', LEADER),
+    (
+        'require(self.leader is not None, rule="a rule may be removed")\nself.votes |= {«self.leader}',
+        LEADER,
+    ),
     ("require(self.leader is not None)\nself.leader = None\nself.votes |= {«self.leader}", LEADER),
-    ("require(self.leader is not None)\nif self.flag:\n    self.leader = None\nself.votes |= {«self.leader}", LEADER),
-    ("require(self.leader is not None)\nfor k in Node:\n    if «self.leader in self.votes:\n        self.role[k] = Role.IDLE", LEADER),
+    (
+        "require(self.leader is not None)\nif self.flag:\n    self.leader = None\nself.votes |= {«self.leader}",
+        LEADER,
+    ),
+    (
+        "require(self.leader is not None)\nfor k in Node:\n    if «self.leader in self.votes:\n        self.role[k] = Role.IDLE",
+        LEADER,
+    ),
     ("self.votes = Set({«self.leader for k in Node if self.leader is None})", LEADER),
 ]
 
@@ -56,27 +71,60 @@ GUARDED = [
 
 # In the body of an action of `Example`.
 STATEMENTS = [
-    ("self.leader = next_in_ring(«n)", "values of type Node form no ring; a ring needs an ordered sort: `class Node(Ordered)`"),
-    ("require(«(1, 2) < (1, 2, 3))", "the tuples have 2 and 3 values; compare tuples of one length: (a, b) < (c, d)"),
-    ("x = «max(Term, default=Term(0))", "`max` takes no `default`; write max(...) if any(...) else value, where there may be none"),
+    (
+        "self.leader = next_in_ring(«n)",
+        "values of type Node form no ring; a ring needs an ordered sort: `class Node(Ordered)`",
+    ),
+    (
+        "require(«(1, 2) < (1, 2, 3))",
+        "the tuples have 2 and 3 values; compare tuples of one length: (a, b) < (c, d)",
+    ),
+    (
+        "x = «max(Term, default=Term(0))",
+        "`max` takes no `default`; write max(...) if any(...) else value, where there may be none",
+    ),
     ('x = «"a"', "`'a'` is not allowed in a spec; use an enumeration or an element of a sort"),
     ("x = «1.5", "`1.5` is not allowed in a spec; use an enumeration or an element of a sort"),
     ("x = «~1", "`~1` is not allowed in a spec; numbers have only +, -, *, // and %"),
-    ("x = «[n]", "`[n]` is not allowed in a spec; use a sequence instead of a list: Seq.empty(Index), then .append(entry)"),
-    ("x = «{n: n}", "`{n: n}` is not allowed in a spec; use a map instead of a dictionary: Map({k: value for k in Node})"),
-    ("x = «{k: k for k in Node}", "`{k: k for k in Node}` is not allowed in a spec; write Map({k: k for k in Node})"),
+    (
+        "x = «[n]",
+        "`[n]` is not allowed in a spec; use a sequence instead of a list: Seq.empty(Index), then .append(entry)",
+    ),
+    (
+        "x = «{n: n}",
+        "`{n: n}` is not allowed in a spec; use a map instead of a dictionary: Map({k: value for k in Node})",
+    ),
+    (
+        "x = «{k: k for k in Node}",
+        "`{k: k for k in Node}` is not allowed in a spec; write Map({k: k for k in Node})",
+    ),
     ('x = «f"{n}"', "`f'{n}'` is not allowed in a spec; use an enumeration instead of a string"),
-    ("x = «lambda: n", "`lambda: n` is not allowed in a spec; write a method of the protocol and call it"),
+    (
+        "x = «lambda: n",
+        "`lambda: n` is not allowed in a spec; write a method of the protocol and call it",
+    ),
     ("x = «(n, n)", "`(n, n)` is not allowed in a spec; declare a @record instead of a tuple"),
     ("x = («y := n)", "`(y := n)` is not allowed in a spec; assign the name on a line of its own"),
-    ("«x = y = n", "`x = y = n` is not allowed in an action; assign to one name or variable on each line"),
-    ("«x: Node = n", "`x: Node = n` is not allowed in an action; declare variables in the class body; write local names without a type"),
+    (
+        "«x = y = n",
+        "`x = y = n` is not allowed in an action; assign to one name or variable on each line",
+    ),
+    (
+        "«x: Node = n",
+        "`x: Node = n` is not allowed in an action; declare variables in the class body; write local names without a type",
+    ),
     (
         "«while self.flag: pass",
         "`while self.flag:` is not allowed in an action; use all(...), any(...) or first(...), or write several actions",
     ),
-    ("«try: pass\nfinally: pass", "`try:` is not allowed in an action; write a guard instead: require(condition)"),
-    ("for k in Node: «break", "`break` is not allowed in an action; a `for` visits every element: put an `if` inside it"),
+    (
+        "«try: pass\nfinally: pass",
+        "`try:` is not allowed in an action; write a guard instead: require(condition)",
+    ),
+    (
+        "for k in Node: «break",
+        "`break` is not allowed in an action; a `for` visits every element: put an `if` inside it",
+    ),
     (
         "«for k in Node: self.flag = True",
         "every pass of this `for` sets the same `flag`; move the line out of the `for`, or set only the entry of `k`: self.x[k] = ...",
@@ -93,42 +141,108 @@ STATEMENTS = [
         "«for k in Node:\n    self.votes |= {k}\n    self.votes -= {n}",
         "the result of this `for` would depend on its order, because of `votes`; set the whole variable without a `for`: self.votes = ...",
     ),
-    ("«for k, j in Node: pass", "`for` takes a single name, and no `else`; write one `for` inside the other"),
-    ("for k in «self.votes: pass", "a `for` in an action goes through a whole sort; write `for n in Node:` and an `if` inside it"),
-    ("for k in «range(3): pass", "a spec cannot use `range`; go through an ordered sort, with a condition: `for i in Index if i <= last`"),
-    ("for k in «Message: pass", "`for ... in Message` would go through all possible records; go through a set of them: `for m in self.sent`"),
-    ("for k in «Unknown: pass", "unknown name `Unknown`; use a parameter, a local name, or a variable: self.x"),
+    (
+        "«for k, j in Node: pass",
+        "`for` takes a single name, and no `else`; write one `for` inside the other",
+    ),
+    (
+        "for k in «self.votes: pass",
+        "a `for` in an action goes through a whole sort; write `for n in Node:` and an `if` inside it",
+    ),
+    (
+        "for k in «range(3): pass",
+        "a spec cannot use `range`; go through an ordered sort, with a condition: `for i in Index if i <= last`",
+    ),
+    (
+        "for k in «Message: pass",
+        "`for ... in Message` would go through all possible records; go through a set of them: `for m in self.sent`",
+    ),
+    (
+        "for k in «Unknown: pass",
+        "unknown name `Unknown`; use a parameter, a local name, or a variable: self.x",
+    ),
     ("for «n in Node: pass", "`n` already has a value here; choose another name for the `for`"),
-    ("«return n", "`return n` is not allowed in an action; an action returns nothing: remove the line, or use `if` and `else`"),
+    (
+        "«return n",
+        "`return n` is not allowed in an action; an action returns nothing: remove the line, or use `if` and `else`",
+    ),
     ("«import os", "`import os` is not allowed in an action; import at the top of the file"),
-    ("«global x", "`global x` is not allowed in an action; declare a variable in the class body of the protocol"),
-    ("«assert self.flag", "`assert self.flag` is not allowed in an action; write a guard instead: require(condition)"),
-    ("«raise ValueError", "`raise ValueError` is not allowed in an action; write a guard instead: require(condition)"),
-    ("«with n: pass", "`with n:` is not allowed in an action; an action is atomic: remove the `with`"),
-    ("«del n", "`del n` is not allowed in an action; remove an element from a set with `self.x -= {a}`"),
+    (
+        "«global x",
+        "`global x` is not allowed in an action; declare a variable in the class body of the protocol",
+    ),
+    (
+        "«assert self.flag",
+        "`assert self.flag` is not allowed in an action; write a guard instead: require(condition)",
+    ),
+    (
+        "«raise ValueError",
+        "`raise ValueError` is not allowed in an action; write a guard instead: require(condition)",
+    ),
+    (
+        "«with n: pass",
+        "`with n:` is not allowed in an action; an action is atomic: remove the `with`",
+    ),
+    (
+        "«del n",
+        "`del n` is not allowed in an action; remove an element from a set with `self.x -= {a}`",
+    ),
     ("«def f(): pass", "`def f():` is not allowed in an action; write a method of the protocol"),
     ("«match n:\n    case _: pass", "`match n:` is not allowed in an action; use `if` and `else`"),
-    ("«self.flag", "`self.flag` is not allowed in an action; it has no effect: write require(self.flag) to make it a guard"),
-    ("«self.nope = n", "unknown variable `nope`; declare it in the class body, which has flag, leader, role, term, linked, sent, votes, log, seen"),
+    (
+        "«self.flag",
+        "`self.flag` is not allowed in an action; it has no effect: write require(self.flag) to make it a guard",
+    ),
+    (
+        "«self.nope = n",
+        "unknown variable `nope`; declare it in the class body, which has flag, leader, role, term, linked, sent, votes, log, seen",
+    ),
     ("«self.nope()", "unknown method `nope`; define it in the protocol"),
-    ("«self.act(n)", "`act` is marked @action, so nothing can call it; move the shared part to a method without a decorator"),
-    ("«self.init()", "`init` sets the initial state, so nothing can call it; move the shared part to a method without a decorator"),
-    ("«self.flag[n] = True", "`self.flag` has type bool, so it has no entries to assign to; write self.flag = ..."),
-    ("«self.linked[n] = True", "`self.linked[n]` has 1 key; this map takes 2 keys (Node, Node), separated by commas"),
+    (
+        "«self.act(n)",
+        "`act` is marked @action, so nothing can call it; move the shared part to a method without a decorator",
+    ),
+    (
+        "«self.init()",
+        "`init` sets the initial state, so nothing can call it; move the shared part to a method without a decorator",
+    ),
+    (
+        "«self.flag[n] = True",
+        "`self.flag` has type bool, so it has no entries to assign to; write self.flag = ...",
+    ),
+    (
+        "«self.linked[n] = True",
+        "`self.linked[n]` has 1 key; this map takes 2 keys (Node, Node), separated by commas",
+    ),
     ("self.term[n] = «n", "`n` has type Node; a value of type Term is needed here"),
-    ("self.term[n] = «3", "`3` is a plain number, but a value of type Term is needed here; write Term(3)"),
+    (
+        "self.term[n] = «3",
+        "`3` is a plain number, but a value of type Term is needed here; write Term(3)",
+    ),
     (
         "self.term[n] = «len(self.votes) - 1",
         "`len(self.votes) - 1` is a plain number, but a value of type Term is needed here; write Term(0) + (len(self.votes) - 1)",
     ),
-    ("self.term[n] = «Term(len(self.votes))", "`Term(len(self.votes))` does not name an element by its number; write Term(0) + len(self.votes)"),
-    ("self.term[n] = «Node(0)", "a spec cannot name the element `Node(0)`; the elements of Node are interchangeable: use a parameter or a variable; to name them, declare `class Node(Ordered)` or an enumeration"),
-    ("self.term[n] = «self.term[n] / 2", "`self.term[n] / 2` is not allowed in a spec; numbers have only +, -, *, // and %"),
+    (
+        "self.term[n] = «Term(len(self.votes))",
+        "`Term(len(self.votes))` does not name an element by its number; write Term(0) + len(self.votes)",
+    ),
+    (
+        "self.term[n] = «Node(0)",
+        "a spec cannot name the element `Node(0)`; the elements of Node are interchangeable: use a parameter or a variable; to name them, declare `class Node(Ordered)` or an enumeration",
+    ),
+    (
+        "self.term[n] = «self.term[n] / 2",
+        "`self.term[n] / 2` is not allowed in a spec; numbers have only +, -, *, // and %",
+    ),
     (
         "self.term[n] = «self.term[n] * 2",
         "`self.term[n] * 2` is a plain number, but a value of type Term is needed here; write Term(0) + self.term[n] * 2",
     ),
-    ("self.term[n] = «self.term[n] + self.log.last", "`self.term[n] + self.log.last` combines Term and Index; write int(self.log.last) if you mean its number"),
+    (
+        "self.term[n] = «self.term[n] + self.log.last",
+        "`self.term[n] + self.log.last` combines Term and Index; write int(self.log.last) if you mean its number",
+    ),
     (
         "self.term[n] = («self.term[n] + 1) % 3",
         "`self.term[n] + 1` leaves the scope after the last element, before the division; write Term(0) + (int(self.term[n]) + 1) % 3",
@@ -137,33 +251,93 @@ STATEMENTS = [
         "x = 1 % «len(self.votes)",
         "the divisor `len(self.votes)` may be 0; divide by a positive number that is written out, by a constant of the module, or by len(Node)",
     ),
-    ("«self.flag += 1", "`self.flag += 1` is not allowed for type bool; write self.flag = self.flag + 1"),
-    ("self.term = «self.term", "`self.term` is a whole map, which an action must copy entry by entry; write Map({k: self.term[k] for k in Node})"),
+    (
+        "«self.flag += 1",
+        "`self.flag += 1` is not allowed for type bool; write self.flag = self.flag + 1",
+    ),
+    (
+        "self.term = «self.term",
+        "`self.term` is a whole map, which an action must copy entry by entry; write Map({k: self.term[k] for k in Node})",
+    ),
     (
         "self.term = «Map({k: Term(0) for k in Node if k == n})",
         "a map needs a value for every element of its key's sort; write Map({k: value for k in Node}), without `if`",
     ),
-    ("self.term = «Map({})", "`Map` needs a `for` over each key's sort inside; write Map({k: value for k in Node})"),
-    ("self.leader = «Term(0)", "`Term(0)` has type Term; a value of type Option[Node] is needed here"),
-    ("self.flag = n == «self.term[n]", "`self.term[n]` has type Term; a value of type Node is needed here"),
-    ("self.flag = «n < n", "values of type Node have no order; only values of an Ordered sort compare with <; sets compare with <="),
-    ("self.flag = «n is None", "`n` has type Node, so it is never None; remove the comparison, or declare it as an Option"),
+    (
+        "self.term = «Map({})",
+        "`Map` needs a `for` over each key's sort inside; write Map({k: value for k in Node})",
+    ),
+    (
+        "self.leader = «Term(0)",
+        "`Term(0)` has type Term; a value of type Option[Node] is needed here",
+    ),
+    (
+        "self.flag = n == «self.term[n]",
+        "`self.term[n]` has type Term; a value of type Node is needed here",
+    ),
+    (
+        "self.flag = «n < n",
+        "values of type Node have no order; only values of an Ordered sort compare with <; sets compare with <=",
+    ),
+    (
+        "self.flag = «n is None",
+        "`n` has type Node, so it is never None; remove the comparison, or declare it as an Option",
+    ),
     ("self.flag = «n is n", "`is` compares only with None; write == instead"),
-    ("self.flag = n in «self.flag", "`in` needs a set, got `self.flag` of type bool; write a set, or the values: x in (a, b)"),
+    (
+        "self.flag = n in «self.flag",
+        "`in` needs a set, got `self.flag` of type bool; write a set, or the values: x in (a, b)",
+    ),
     ("self.flag = n in «()", "`in ()` is always false; write the values: x in (a, b)"),
     ("self.flag = self.role[n] == «Role.ASLEEP", "Role has no member `ASLEEP`; it has IDLE, BUSY"),
-    ("self.flag = self.role[n] == «1", "the number 1 is compared with a value of type Role; only values of an ordered sort compare with numbers"),
-    ("self.flag = «n.number == 1", "a value of type Node has no `.number`; only records have fields; a sequence has .last, .head, .tail and .indices()"),
-    ("self.flag = «None == None", "`None` and `None` have no type here; make one of the two a variable, a parameter or a value like Term(0)"),
-    ("self.flag = «all(self.votes)", "`all` needs a `for` inside; write all(condition for x in some_set)"),
-    ("self.flag = len(«n) == 1", "`n` has type Node, so it has no length; write the len of a set, a sequence or a sort"),
-    ("self.flag = len(«Message) == 1", "`len` cannot count `Message`; write the len of a set, a sequence or a sort"),
-    ("self.flag = «len() == 1", "`len` takes a set, a sequence or a sort, got 0 arguments; write len(self.votes)"),
-    ("self.flag = len(self.votes) == «n", "`n` has type Node; a number, or an element of an ordered sort, is needed here"),
-    ("self.flag = len({«1, 2}) == 2", "a set cannot hold the plain number `1`; write x in (1, 2), or use elements: Term(1)"),
-    ("self.flag = «sum(self.votes, 1) == 1", "`sum` needs a `for` inside; write sum(value for x in some_set)"),
-    ("self.flag = max(1, «self.term[n]) == 1", "`self.term[n]` has type Term, but a plain number is needed here; write int(self.term[n])"),
-    ("self.flag = «max(1, 2, 3) == 1", "`max` takes two values, got 3 arguments; write max(a, b), or max(self.term[n] for n in Node)"),
+    (
+        "self.flag = self.role[n] == «1",
+        "the number 1 is compared with a value of type Role; only values of an ordered sort compare with numbers",
+    ),
+    (
+        "self.flag = «n.number == 1",
+        "a value of type Node has no `.number`; only records have fields; a sequence has .last, .head, .tail and .indices()",
+    ),
+    (
+        "self.flag = «None == None",
+        "`None` and `None` have no type here; make one of the two a variable, a parameter or a value like Term(0)",
+    ),
+    (
+        "self.flag = «all(self.votes)",
+        "`all` needs a `for` inside; write all(condition for x in some_set)",
+    ),
+    (
+        "self.flag = len(«n) == 1",
+        "`n` has type Node, so it has no length; write the len of a set, a sequence or a sort",
+    ),
+    (
+        "self.flag = len(«Message) == 1",
+        "`len` cannot count `Message`; write the len of a set, a sequence or a sort",
+    ),
+    (
+        "self.flag = «len() == 1",
+        "`len` takes a set, a sequence or a sort, got 0 arguments; write len(self.votes)",
+    ),
+    (
+        "self.flag = len(self.votes) == «n",
+        "`n` has type Node; a number, or an element of an ordered sort, is needed here",
+    ),
+    (
+        "self.flag = len({«1, 2}) == 2",
+        "a set cannot hold the plain number `1`; write x in (1, 2), or use elements: Term(1)",
+    ),
+    (
+        "self.flag = «sum(self.votes, 1) == 1",
+        "`sum` needs a `for` inside; write sum(value for x in some_set)",
+    ),
+    (
+        "self.flag = max(1, «self.term[n]) == 1",
+        "`self.term[n]` has type Term, but a plain number is needed here; write int(self.term[n])",
+    ),
+    (
+        "self.flag = «max(1, 2, 3) == 1",
+        "`max` takes two values, got 3 arguments; write max(a, b), or max(self.term[n] for n in Node)",
+    ),
     (
         "self.log = «self.log.window(Index(0), self.log.last)",
         "`self.log.window(Index(0), self.log.last)` is a window, which keeps its positions, but a value of type Seq[Index, Message] is needed here;"
@@ -181,20 +355,50 @@ STATEMENTS = [
         "x = «next(iter(self.votes))",
         "a spec cannot call `next`; to choose an element, make it a parameter of the action: `x: Node`, with require(x in self.s)",
     ),
-    ("self.log = «self.log[1:]", "`self.log[1:]` is not allowed in a spec; write self.log.tail for all entries but the first"),
-    ("self.log = «self.log[:2]", "`self.log[:2]` is not allowed in a spec; write self.log.part(first, last), with positions that begin at 1"),
-    ("self.flag = any(n in s for s in «Set[Node])", "`for` cannot go through the type `Set[Node]`; write subsets(Node)"),
+    (
+        "self.log = «self.log[1:]",
+        "`self.log[1:]` is not allowed in a spec; write self.log.tail for all entries but the first",
+    ),
+    (
+        "self.log = «self.log[:2]",
+        "`self.log[:2]` is not allowed in a spec; write self.log.part(first, last), with positions that begin at 1",
+    ),
+    (
+        "self.flag = any(n in s for s in «Set[Node])",
+        "`for` cannot go through the type `Set[Node]`; write subsets(Node)",
+    ),
     (
         "self.flag = any(n in s for s in «subsets(Role))",
         "`Role` is not a sort; write subsets(Node), and filter them: `for q in subsets(Node) if q <= self.members`",
     ),
-    ("self.flag = self.log[«0].term == 0", "a sequence has no entry at 0; its positions are 1, 2, ... up to .last"),
-    ("self.flag = «min(n, n) == n", "`min` cannot compare values of type Node; only an Ordered sort has an order"),
-    ("self.flag = «is_quorum({n})", "`is_quorum` takes a set and its sort, got 1 argument; write is_quorum(members, Node)"),
-    ("self.flag = «is_majority({n})", "`is_majority` takes two sets, got 1 argument; write is_majority(members, of)"),
-    ("self.flag = is_quorum({n}, «Role)", "`Role` has no quorums; only an unordered sort has quorums, such as Node"),
-    ("self.flag = any(n in q for q in quorums(«Term))", "`Term` has no quorums; only an unordered sort has quorums, such as Node"),
-    ("self.flag = in_force(«n)", 'the name of a rule must be plain text in quotes; write it out: "vote once per term"'),
+    (
+        "self.flag = self.log[«0].term == 0",
+        "a sequence has no entry at 0; its positions are 1, 2, ... up to .last",
+    ),
+    (
+        "self.flag = «min(n, n) == n",
+        "`min` cannot compare values of type Node; only an Ordered sort has an order",
+    ),
+    (
+        "self.flag = «is_quorum({n})",
+        "`is_quorum` takes a set and its sort, got 1 argument; write is_quorum(members, Node)",
+    ),
+    (
+        "self.flag = «is_majority({n})",
+        "`is_majority` takes two sets, got 1 argument; write is_majority(members, of)",
+    ),
+    (
+        "self.flag = is_quorum({n}, «Role)",
+        "`Role` has no quorums; only an unordered sort has quorums, such as Node",
+    ),
+    (
+        "self.flag = any(n in q for q in quorums(«Term))",
+        "`Term` has no quorums; only an unordered sort has quorums, such as Node",
+    ),
+    (
+        "self.flag = in_force(«n)",
+        'the name of a rule must be plain text in quotes; write it out: "vote once per term"',
+    ),
     (
         "require(«self.leader)",
         "`self.leader` has type Option[Node]; a bool is needed here: write `self.leader is not None`",
@@ -204,31 +408,73 @@ STATEMENTS = [
         "`self.term[n]` has type Term; a bool is needed here: write `self.term[n] != Term(0)`",
     ),
     ("self.flag = not «n", "`n` has type Node; a value of type bool is needed here"),
-    ("self.flag = «self.term == self.term", "a spec cannot compare whole maps; compare their entries: all(self.x[k] == self.y[k] for k in Node)"),
+    (
+        "self.flag = «self.term == self.term",
+        "a spec cannot compare whole maps; compare their entries: all(self.x[k] == self.y[k] for k in Node)",
+    ),
     ("self.votes = «set()", "a spec cannot call `set`; write Set() or Set({a, b})"),
     ("self.votes = «dict()", "a spec cannot call `dict`; write Map({k: value for k in Node})"),
     ("self.votes = «{n}", BARE),
     ("x = «{n}", BARE),
-    ("self.votes = «{n} | self.votes", "`{n} | self.votes` is a plain Python set, which can change later; write Set({n} | self.votes)"),
+    (
+        "self.votes = «{n} | self.votes",
+        "`{n} | self.votes` is a plain Python set, which can change later; write Set({n} | self.votes)",
+    ),
     (
         "x = «{n} if self.flag else self.votes",
         "`{n} if self.flag else self.votes` is a plain Python set, which can change later; write Set({n} if self.flag else self.votes)",
     ),
-    ("x = «{k for k in Node}", "`{k for k in Node}` is a plain Python set, which can change later; write Set({k for k in Node})"),
+    (
+        "x = «{k for k in Node}",
+        "`{k for k in Node}` is a plain Python set, which can change later; write Set({k for k in Node})",
+    ),
     ("self.flag = group(«{n})", BARE),
     ("x = Group(«{n})", BARE),
     ("x = «Set(n)", "`Set` takes a set, got `n` of type Node; write Set({n})"),
-    ("self.votes = {n, «self.term[n]}", "`self.term[n]` has type Term; a value of type Node is needed here"),
-    ("self.votes = «Set({n}, {n})", "`Set` takes one set, got 2 arguments; write Set({a, b}), or Set() for the empty set"),
-    ("self.votes = «self.sent", "`self.sent` has type Set[Message]; a value of type Set[Node] is needed here"),
-    ("self.votes = {«*self.votes}", "`*self.votes` is not allowed in a spec; write the elements out, or combine sets with |"),
-    ("«self.votes.update({n})", "`self.votes.update({n})` has no effect in an action; write self.votes |= other, -= other or &= other"),
-    ("«self.term.update({n: m.term})", "`self.term.update({n: m.term})` has no effect in an action; write self.term[key] = value"),
-    ("«self.votes.add(n)", "`self.votes.add(n)` has no effect in an action; write self.votes |= {n}"),
-    ("self.sent |= {«Message(n)}", "Message has 2 fields, got 1 argument; write Message(sender, term)"),
-    ("self.sent |= {«Message(n, Term(0)).copy}", "Message has no field `copy`; it has sender, term"),
-    ("self.log = «[]", "`[]` is not allowed in a spec; use a sequence instead of a list: Seq.empty(Index), then .append(entry)"),
-    ("self.log = «Seq.empty(Term)", "`Seq.empty(Term)` is not of type Seq[Index, Message]; write Seq.empty(Index)"),
+    (
+        "self.votes = {n, «self.term[n]}",
+        "`self.term[n]` has type Term; a value of type Node is needed here",
+    ),
+    (
+        "self.votes = «Set({n}, {n})",
+        "`Set` takes one set, got 2 arguments; write Set({a, b}), or Set() for the empty set",
+    ),
+    (
+        "self.votes = «self.sent",
+        "`self.sent` has type Set[Message]; a value of type Set[Node] is needed here",
+    ),
+    (
+        "self.votes = {«*self.votes}",
+        "`*self.votes` is not allowed in a spec; write the elements out, or combine sets with |",
+    ),
+    (
+        "«self.votes.update({n})",
+        "`self.votes.update({n})` has no effect in an action; write self.votes |= other, -= other or &= other",
+    ),
+    (
+        "«self.term.update({n: m.term})",
+        "`self.term.update({n: m.term})` has no effect in an action; write self.term[key] = value",
+    ),
+    (
+        "«self.votes.add(n)",
+        "`self.votes.add(n)` has no effect in an action; write self.votes |= {n}",
+    ),
+    (
+        "self.sent |= {«Message(n)}",
+        "Message has 2 fields, got 1 argument; write Message(sender, term)",
+    ),
+    (
+        "self.sent |= {«Message(n, Term(0)).copy}",
+        "Message has no field `copy`; it has sender, term",
+    ),
+    (
+        "self.log = «[]",
+        "`[]` is not allowed in a spec; use a sequence instead of a list: Seq.empty(Index), then .append(entry)",
+    ),
+    (
+        "self.log = «Seq.empty(Term)",
+        "`Seq.empty(Term)` is not of type Seq[Index, Message]; write Seq.empty(Index)",
+    ),
     (
         "self.log = «self.log.push(n)",
         "a sequence has no `.push(...)` with 1 argument; it has append(entry), part(first, last), window(after, last), splice(at, window), extend(window), indices()",
@@ -246,12 +492,18 @@ STATEMENTS = [
         "`first` finds the least element of an ordered sort or an enumeration, and nothing else; write first(i for i in log.indices() if condition)",
     ),
     ("self.flag = «self == n", "`self` is the whole state, not a value; name a variable: self.x"),
-    ("self.flag = «Role == n", "`Role` is not a value; use a parameter, a local name, or a variable: self.x"),
+    (
+        "self.flag = «Role == n",
+        "`Role` is not a value; use a parameter, a local name, or a variable: self.x",
+    ),
     (
         "self.flag = «print(n)",
         "a spec cannot call `print`; call a method of the protocol, or all, any, min, max, len, sum, first, is_quorum, is_majority, in_force, enabled",
     ),
-    ("self.flag = «n[n] == n", "`n` has type Node, so it has no entries; only maps and sequences have entries: self.x[k]"),
+    (
+        "self.flag = «n[n] == n",
+        "`n` has type Node, so it has no entries; only maps and sequences have entries: self.x[k]",
+    ),
     (
         "«self.flag, self.leader = True, None",
         "an action cannot assign to `(self.flag, self.leader)`; write a line for each; if one needs the old value of another, name it before: old = self.x",
@@ -260,15 +512,36 @@ STATEMENTS = [
         "«self.flag = n in self.seen",
         "the new value of `flag` depends on history (`seen`); only properties and other history variables may read a variable marked History[...]",
     ),
-    ("«require(n in self.seen)", "this guard depends on history (`seen`); only properties and other history variables may read a variable marked History[...]"),
-    ('«require(self.flag, "message")', '`require` takes one condition; write require(condition), or require(condition, rule="vote once per term")'),
-    ("require(self.flag, rule=«n)", 'the name of a rule must be plain text in quotes; write it out: "vote once per term"'),
-    ("require(«*self.votes)", "`*self.votes` is not allowed in a spec; write the elements out, or combine sets with |"),
+    (
+        "«require(n in self.seen)",
+        "this guard depends on history (`seen`); only properties and other history variables may read a variable marked History[...]",
+    ),
+    (
+        '«require(self.flag, "message")',
+        '`require` takes one condition; write require(condition), or require(condition, rule="vote once per term")',
+    ),
+    (
+        "require(self.flag, rule=«n)",
+        'the name of a rule must be plain text in quotes; write it out: "vote once per term"',
+    ),
+    (
+        "require(«*self.votes)",
+        "`*self.votes` is not allowed in a spec; write the elements out, or combine sets with |",
+    ),
     ("x = n\n«x = n", "`x` already has a value, which cannot change; choose another name"),
-    ("if self.flag:\n    x = n\nself.leader = «x", "unknown name `x`; use a parameter, a local name, or a variable: self.x"),
+    (
+        "if self.flag:\n    x = n\nself.leader = «x",
+        "unknown name `x`; use a parameter, a local name, or a variable: self.x",
+    ),
     ("«x = Set()", "the type of `x` is unknown here; write `Set()` directly where you need it"),
-    ("«all = n", "`all` already means something else in this file or in Python; choose another name"),
-    ("self.term[n] = «0", "`0` is a plain number, but a value of type Term is needed here; write Term(0)"),
+    (
+        "«all = n",
+        "`all` already means something else in this file or in Python; choose another name",
+    ),
+    (
+        "self.term[n] = «0",
+        "`0` is a plain number, but a value of type Term is needed here; write Term(0)",
+    ),
     ("x = «Role(1)", "`Role(1)` does not name a member of Role; write Role.IDLE"),
     ("self.role[n] = «Role.IDEL", "Role has no member `IDEL`; did you mean `IDLE`?"),
     ("«self.flags = True", "unknown variable `flags`; did you mean `flag`?"),
@@ -283,10 +556,19 @@ STATEMENTS = [
         "x = «Message(term=self.term[n] + 1, sender=self.log[self.log.last].sender)",
         "the fields stand in another order than in Message, and this order matters here; write them in the order sender, term",
     ),
-    ("x = «Message(sender=n, trem=self.term[n])", "Message has no field `trem`; did you mean `term`?"),
+    (
+        "x = «Message(sender=n, trem=self.term[n])",
+        "Message has no field `trem`; did you mean `term`?",
+    ),
     ("x = «Message(n, Term(0)).trem", "Message has no field `trem`; did you mean `term`?"),
-    ("«requires(self.flag)", "`requires(self.flag)` has no effect in an action; did you mean `require`?"),
-    ("self.flag = «is_qourum({n}, Node)", "a spec cannot call `is_qourum`; did you mean `is_quorum`?"),
+    (
+        "«requires(self.flag)",
+        "`requires(self.flag)` has no effect in an action; did you mean `require`?",
+    ),
+    (
+        "self.flag = «is_qourum({n}, Node)",
+        "a spec cannot call `is_qourum`; did you mean `is_quorum`?",
+    ),
     (
         "if n in self.seen:\n    «self.flag = True",
         "the new value of `flag` depends on history, through the `if` around it; only properties and other history variables may read a variable marked History[...]",
@@ -295,18 +577,25 @@ STATEMENTS = [
         "if n in self.seen:\n    «require(self.flag)",
         "this guard depends on history, through the `if` around it; only properties and other history variables may read a variable marked History[...]",
     ),
-    ("x = «self.term", "`self.term` is a whole map, which an action must copy entry by entry; write Map({k: self.term[k] for k in Node})"),
+    (
+        "x = «self.term",
+        "`self.term` is a whole map, which an action must copy entry by entry; write Map({k: self.term[k] for k in Node})",
+    ),
 ]
 
 
 @pytest.mark.parametrize(("text", "message"), STATEMENTS, ids=[text for text, _ in STATEMENTS])
-def test_a_statement_is_refused(load_spec: Callable[[str], ModuleType], text: str, message: str) -> None:
+def test_a_statement_is_refused(
+    load_spec: Callable[[str], ModuleType], text: str, message: str
+) -> None:
     found, place = refusal(load_spec, DECLARATIONS + EXAMPLE + indent(text, " " * 8) + "\n")
     assert found == place + message
 
 
 @pytest.mark.parametrize(("text", "message"), UNGUARDED, ids=[text for text, _ in UNGUARDED])
-def test_an_option_is_refused_as_a_value(load_spec: Callable[[str], ModuleType], text: str, message: str) -> None:
+def test_an_option_is_refused_as_a_value(
+    load_spec: Callable[[str], ModuleType], text: str, message: str
+) -> None:
     found, place = refusal(load_spec, DECLARATIONS + EXAMPLE + indent(text, " " * 8) + "\n")
     assert found == place + message
 
@@ -318,11 +607,18 @@ def test_all_errors_are_told_at_once(load_spec: Callable[[str], ModuleType]) -> 
     with pytest.raises(SpecError) as caught:
         load_spec(DECLARATIONS + EXAMPLE + indent("\n".join(lines), " " * 8) + good)
     messages = str(caught.value).split("\nerror: ")
-    assert [word in message for word, message in zip(["`3` is", "`{n}` is", "`nope`", "number 1"], messages, strict=True)] == [True] * 4
+    assert [
+        word in message
+        for word, message in zip(
+            ["`3` is", "`{n}` is", "`nope`", "number 1"], messages, strict=True
+        )
+    ] == [True] * 4
     assert [int(message.split(":")[1]) - caught.value.line for message in messages] == [0, 1, 2, 7]
 
 
-def test_errors_in_declarations_guards_and_conditions_hide_no_others(load_spec: Callable[[str], ModuleType]) -> None:
+def test_errors_in_declarations_guards_and_conditions_hide_no_others(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
     """The lines without a mark fail only because of an earlier one."""
     text = """
         pass
@@ -345,9 +641,13 @@ def test_errors_in_declarations_guards_and_conditions_hide_no_others(load_spec: 
     with pytest.raises(SpecError) as caught:
         load_spec(marked.replace("«", ""))
     lines = [int(message.split(":")[1]) for message in str(caught.value).split("\nerror: ")]
-    assert lines == [number for number, line in enumerate(marked.splitlines(), start=1) if "«" in line]
+    assert lines == [
+        number for number, line in enumerate(marked.splitlines(), start=1) if "«" in line
+    ]
 
 
 @pytest.mark.parametrize("text", GUARDED)
-def test_an_option_is_a_value_below_a_guard(load_spec: Callable[[str], ModuleType], text: str) -> None:
+def test_an_option_is_a_value_below_a_guard(
+    load_spec: Callable[[str], ModuleType], text: str
+) -> None:
     load_spec(DECLARATIONS + EXAMPLE + indent(text, " " * 8) + "\n")

@@ -10,7 +10,22 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from spec.language import Map, Ordered, Position, Scope, ScopeError, Seq, Set, Sort, Window, first, is_quorum, quorums, record, require
+from spec.language import (
+    Map,
+    Ordered,
+    Position,
+    Scope,
+    ScopeError,
+    Seq,
+    Set,
+    Sort,
+    Window,
+    first,
+    is_quorum,
+    quorums,
+    record,
+    require,
+)
 from spec.language.context import Context, activate
 from spec.language.errors import LeavesScope, NotEnabled
 from spec.language.values import Undefined, elements, in_force, rule_id, show, sort_key
@@ -48,7 +63,9 @@ class Entry:
 
 @pytest.fixture(autouse=True)
 def _scope() -> None:
-    activate(Context({Node: 3, Term: 2, Index: LENGTH}, frozenset({"removed-rule"}), {Node: majorities}))
+    activate(
+        Context({Node: 3, Term: 2, Index: LENGTH}, frozenset({"removed-rule"}), {Node: majorities})
+    )
 
 
 def test_an_element_is_one_object() -> None:
@@ -76,7 +93,9 @@ def test_neighbours() -> None:
 def test_sums_of_an_element_and_a_number() -> None:
     """An element on the left gives an element, a number on the left a number."""
     assert type(Term(0) + 2) is type(Term(1) + Term(1)) is type(Term(2) - Term(1)) is Term
-    assert [type(n) for n in (1 + Term(2), sum(t for t in Term), Term(2) * 3, Term(2) % 2)] == [int] * 4
+    assert [type(n) for n in (1 + Term(2), sum(t for t in Term), Term(2) * 3, Term(2) % 2)] == [
+        int
+    ] * 4
     with pytest.raises(LeavesScope, match="^Term 1 \\+ 2 lies beyond 2, the last$"):
         Term(1) + Term(2)
     with pytest.raises(Undefined, match="^Term 1 - 2 lies before 0$"):
@@ -206,18 +225,27 @@ def test_windows_are_slices(entries: list[int], after: int, last: int) -> None:
 
 
 @given(terms, terms, positions, positions, positions)
-def test_splice_replaces_everything_from_a_position_on(entries: list[int], other: list[int], after: int, last: int, at: int) -> None:
+def test_splice_replaces_everything_from_a_position_on(
+    entries: list[int], other: list[int], after: int, last: int, at: int
+) -> None:
     assume(after <= last <= len(other))
     window = seq_of(other).window(Index(after), Index(last))
     if after < at <= last and at <= len(entries) + 1:
-        assert list(seq_of(entries).splice(Index(at), window).entries) == entries[: at - 1] + other[at - 1 : last]
+        assert (
+            list(seq_of(entries).splice(Index(at), window).entries)
+            == entries[: at - 1] + other[at - 1 : last]
+        )
     else:
-        with pytest.raises(Undefined, match=r"^splice at \d needs a window that has an entry there"):
+        with pytest.raises(
+            Undefined, match=r"^splice at \d needs a window that has an entry there"
+        ):
             seq_of(entries).splice(Index(at), window)
 
 
 @given(terms, terms, positions, positions)
-def test_extend_appends_what_lies_beyond_the_end(entries: list[int], other: list[int], after: int, last: int) -> None:
+def test_extend_appends_what_lies_beyond_the_end(
+    entries: list[int], other: list[int], after: int, last: int
+) -> None:
     assume(after <= last <= len(other))
     window: Window[Index, Term] = seq_of(other).window(Index(after), Index(last))
     if after <= len(entries):
@@ -228,7 +256,9 @@ def test_extend_appends_what_lies_beyond_the_end(entries: list[int], other: list
 
 
 def test_a_sequence_grows_no_longer_than_the_scope() -> None:
-    with pytest.raises(LeavesScope, match="^a sequence of 4 entries is as long as the scope allows$"):
+    with pytest.raises(
+        LeavesScope, match="^a sequence of 4 entries is as long as the scope allows$"
+    ):
         seq_of([0] * LENGTH).append(Term(0))
 
 

@@ -11,13 +11,28 @@ from tests.model_check.traces.falsified_traces import read_lines
 from tests.model_check.traces.ionian_traces import HEADER, REPLICATION
 
 ROOT = Path(__file__).parents[4]
-WRITE = {"client": 1, "operation": "write", "arguments": [1], "invoked": 1, "returned": 2, "outcome": "ok"}
+WRITE = {
+    "client": 1,
+    "operation": "write",
+    "arguments": [1],
+    "invoked": 1,
+    "returned": 2,
+    "outcome": "ok",
+}
 READ = WRITE | {"operation": "read", "arguments": [], "invoked": 5, "returned": 6, "result": 2}
 CAS = WRITE | {"operation": "cas", "arguments": [1, 2], "invoked": 3, "returned": 4, "result": True}
-ETCD = [{"tag": "trace", "event": line["event"]} for line in read_lines(ROOT / "tests/data/etcd/crash-1.ndjson.gz")[:42]]
+ETCD = [
+    {"tag": "trace", "event": line["event"]}
+    for line in read_lines(ROOT / "tests/data/etcd/crash-1.ndjson.gz")[:42]
+]
 OBJECTS = {"trace": [HEADER, *REPLICATION], "etcd": ETCD, "history": [WRITE, CAS, READ]}
 EVENTS = [
-    *(("invoke", "write", "1"), ("ok", "write", "1"), ("invoke", "cas", "[1 2]"), ("ok", "cas", "[1 2]")),
+    *(
+        ("invoke", "write", "1"),
+        ("ok", "write", "1"),
+        ("invoke", "cas", "[1 2]"),
+        ("ok", "cas", "[1 2]"),
+    ),
     *(("invoke", "read", "nil"), ("ok", "read", "2")),
 ]
 _IN_JSON = {"nil": "null", "[1 2]": "[1, 2]"}
@@ -46,7 +61,10 @@ LOGGED = {
     "slog group": (lambda text: f'{{"time": "now", "raft": {text}}}', ["time"]),
     "slog text": (lambda text: f"level=INFO msg={json.dumps(text)} app=raft", []),
     "logstash": (lambda text: json.dumps({"@version": "1", "message": text}), ["@version"]),
-    "go test -json": (lambda text: json.dumps({"Action": "output", "Output": f"x.go:4: {text}\n"}), ["Action"]),
+    "go test -json": (
+        lambda text: json.dumps({"Action": "output", "Output": f"x.go:4: {text}\n"}),
+        ["Action"],
+    ),
 }
 """How a logger writes an object, and the fields that it adds."""
 
@@ -66,7 +84,9 @@ def result_of(name, data, folder):
         found = check_history(history, Register()).to_json()
     # The caveats must say the same as the keys `skipped` and `cut_off_line`, which tests compare.
     said = [caveat["what"] for caveat in found["caveats"]]
-    of_reading = [what for what in said if re.match(r"\d+ other line|the field|line \d+ is cut off", what)]
+    of_reading = [
+        what for what in said if re.match(r"\d+ other line|the field|line \d+ is cut off", what)
+    ]
     assert len(of_reading) == ("skipped" in found) + bool(found.get("cut_off_line"))
     found["caveats"] = [what for what in said if what not in of_reading]
     return {key: value for key, value in found.items() if key not in ("file", "seconds")}

@@ -9,9 +9,43 @@ from ionian.cli.main import run
 from tests.model_check.behaviour.inputs.samples import LINES, LOGGED, OBJECTS, STORED, joined
 
 JUNK = (
-    *("null", "nil", "true", "-1", "0", "1", "2", "7", "1.5", "1e999", "1e-999", "NaN", "999999999999"),
-    *("9" * 400, "9" * 5000, '""', '"a"', '"0"', '"\\ud800"', '"\\u001b[2J"', '"\\u0000"', '"leader"', '"start"'),
-    *("[]", "{}", "[[1]]", "[1 2]", '{"tag": 1}', '{"voters": [[]]}', "[" * 900 + "]" * 900, "[" * 20_000),
+    *(
+        "null",
+        "nil",
+        "true",
+        "-1",
+        "0",
+        "1",
+        "2",
+        "7",
+        "1.5",
+        "1e999",
+        "1e-999",
+        "NaN",
+        "999999999999",
+    ),
+    *(
+        "9" * 400,
+        "9" * 5000,
+        '""',
+        '"a"',
+        '"0"',
+        '"\\ud800"',
+        '"\\u001b[2J"',
+        '"\\u0000"',
+        '"leader"',
+        '"start"',
+    ),
+    *(
+        "[]",
+        "{}",
+        "[[1]]",
+        "[1 2]",
+        '{"tag": 1}',
+        '{"voters": [[]]}',
+        "[" * 900 + "]" * 900,
+        "[" * 20_000,
+    ),
     *(":ok", ":nemesis", "#_", "#x", "#{", ";", "\\", '"', "\n", "\x1b[2J", "\0", "é", "}", ""),
 )
 _TOKEN = re.compile(r'"[^"]*"|:?[\w.-]+|\[[^\[\]]*\]|\{[^{}]*\}')
@@ -40,10 +74,15 @@ def test_no_damage_is_an_internal_error(name, count, tmp_path, capsys):
     commands = [["linearize", "--model", "register"]]
     if name == "itf":
         without = ["--without", "leader needs a majority of votes", "--engine", "interpreter"]
-        assert run(["check", "raft", "--nodes", "2", "--terms", "1", *without, "--itf", str(path)]) == 1
+        assert (
+            run(["check", "raft", "--nodes", "2", "--terms", "1", *without, "--itf", str(path)])
+            == 1
+        )
         commands = [["replay"]]
     elif name in ("trace", "etcd"):
-        commands = [["trace", "validate"], ["trace", "validate", "--continue"]] * 2 + [["trace", "merge"]]
+        commands = [["trace", "validate"], ["trace", "validate", "--continue"]] * 2 + [
+            ["trace", "merge"]
+        ]
     sample = path.read_text() if name == "itf" else joined(LINES[name])
     faults = {}
     for seed in range(count):

@@ -13,16 +13,29 @@ import pytest
 from ionian.cli.main import run
 from model_check.behaviour.input_lines import InputError
 from model_check.traces.ionian.merge import merge
-from tests.model_check.behaviour.inputs.samples import LINES, LOGGED, OBJECTS, STORED, joined, result_of
+from tests.model_check.behaviour.inputs.samples import (
+    LINES,
+    LOGGED,
+    OBJECTS,
+    STORED,
+    joined,
+    result_of,
+)
 from tests.model_check.traces.ionian_traces import step
 
 OTHER_OUTPUT = ["=== RUN   TestElection", "[INFO] caf\udce9", 'config {ID:1 Level:"trace"}']
-OTHER_OBJECTS = ['{"msg": "ready", "format": "json"}', '{"event": "elected", "node": "a", "term": 1, "load": NaN}']
+OTHER_OBJECTS = [
+    '{"msg": "ready", "format": "json"}',
+    '{"event": "elected", "node": "a", "term": 1, "load": NaN}',
+]
 
 
 @pytest.fixture(scope="module")
 def plain(tmp_path_factory):
-    found = {name: result_of(name, joined(lines), tmp_path_factory.mktemp(name)) for name, lines in LINES.items()}
+    found = {
+        name: result_of(name, joined(lines), tmp_path_factory.mktemp(name))
+        for name, lines in LINES.items()
+    }
     assert {result["verdict"] for result in found.values()} == {"valid", "linearizable"}
     return found
 
@@ -62,7 +75,9 @@ SPELLINGS = {
 @pytest.mark.parametrize("name", OBJECTS)
 @pytest.mark.parametrize("spelling", SPELLINGS)
 def test_spellings(name, spelling, plain, tmp_path):
-    assert result_of(name, re.sub(*SPELLINGS[spelling], joined(LINES[name])), tmp_path) == plain[name]
+    assert (
+        result_of(name, re.sub(*SPELLINGS[spelling], joined(LINES[name])), tmp_path) == plain[name]
+    )
 
 
 @pytest.mark.parametrize("name", LINES)
@@ -135,7 +150,9 @@ def test_an_event_counts_at_any_depth(name, around, plain, tmp_path):
 
 def test_an_event_of_etcd_needs_its_tag(tmp_path):
     with pytest.raises(InputError, match='must have "tag"'):
-        result_of("etcd", joined([*LINES["etcd"], json.dumps(OBJECTS["etcd"][-1]["event"])]), tmp_path)
+        result_of(
+            "etcd", joined([*LINES["etcd"], json.dumps(OBJECTS["etcd"][-1]["event"])]), tmp_path
+        )
 
 
 def test_a_key_under_another_name_hides_no_stale_read(tmp_path):
@@ -146,11 +163,19 @@ def test_a_key_under_another_name_hides_no_stale_read(tmp_path):
 
 
 def test_a_coloured_log_of_jepsen(plain, tmp_path):
-    assert result_of("log", joined(f"\x1b[32m{line}\x1b[0m" for line in LINES["log"]), tmp_path) == plain["log"]
+    assert (
+        result_of("log", joined(f"\x1b[32m{line}\x1b[0m" for line in LINES["log"]), tmp_path)
+        == plain["log"]
+    )
 
 
 @pytest.mark.parametrize(
-    ("name", "pack"), [("xz", lzma.compress), ("bzip2", bz2.compress), ("gzip twice", lambda data: gzip.compress(gzip.compress(data)))]
+    ("name", "pack"),
+    [
+        ("xz", lzma.compress),
+        ("bzip2", bz2.compress),
+        ("gzip twice", lambda data: gzip.compress(gzip.compress(data))),
+    ],
 )
 def test_another_archive_is_named(name, pack, tmp_path):
     with pytest.raises(InputError, match=f"packed with {name}; unpack it"):
@@ -172,7 +197,9 @@ def test_a_header_may_come_again_but_not_change(plain, tmp_path):
 
 def test_a_logged_trace_is_reported_and_merged(tmp_path, capsys):
     wrong = json.dumps(step("c", role="Leader"))
-    (path := tmp_path / "log").write_text(joined(["PASS", *map(LOGGED["logstash"][0], [*LINES["trace"], wrong])]))
+    (path := tmp_path / "log").write_text(
+        joined(["PASS", *map(LOGGED["logstash"][0], [*LINES["trace"], wrong])])
+    )
     assert run(["trace", "validate", str(path), "--html", str(tmp_path / "page")]) == 1
     assert 'skipped: 1 other line, from line 1; the field "@version"' in capsys.readouterr().out
     assert result_of("trace", joined(merge([path])), tmp_path)["line"] == 15

@@ -102,6 +102,10 @@ def mismatch(protocol, reachable, **options):
     if not kept <= reduced:
         return "a kept state is not reachable"
     if options.get("symmetry"):
-        kept |= {interpreter.permute(s, names) for names in interpreter.permutations(protocol) for s in kept}
+        kept |= {
+            interpreter.permute(s, names)
+            for names in interpreter.permutations(protocol)
+            for s in kept
+        }
     lost = (s for s in reduced - kept if not any(covers(reduction, other, s) for other in kept))
     return "a state is not covered" if next(lost, None) else ""

@@ -22,7 +22,13 @@ from spec.deployed_raft import DeployedRaft
 from spec.language import Scope, SpecError
 from spec.raft import Raft
 from spec.replicated_log import ReplicatedLog
-from tests.model_check.explore.covering.covering_specs import RECEIPT, kept_offsets, letters, messengers, mismatch
+from tests.model_check.explore.covering.covering_specs import (
+    RECEIPT,
+    kept_offsets,
+    letters,
+    messengers,
+    mismatch,
+)
 from tests.model_check.explore.reduction.test_dead_messages import whole
 
 COVER = Options(eager=True, cover=True, symmetry=True)
@@ -34,7 +40,9 @@ def long(*values):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", [range(24), *(long(range(i, i + 150)) for i in range(24, 600, 150))])
+@pytest.mark.parametrize(
+    "seeds", [range(24), *(long(range(i, i + 150)) for i in range(24, 600, 150))]
+)
 def test_random_protocols_reach_what_cpython_reaches(seeds, load_spec, monkeypatch):
     compared = 0
     for seed in seeds:
@@ -48,7 +56,9 @@ def test_random_protocols_reach_what_cpython_reaches(seeds, load_spec, monkeypat
         except SpecError:
             continue
         if (states := whole(protocol)) and len(states) > 4:
-            assert not mismatch(protocol, states, symmetry=seed % 8 > 1, workers=2, audit=True), seed
+            assert not mismatch(protocol, states, symmetry=seed % 8 > 1, workers=2, audit=True), (
+                seed
+            )
             compared += 1
     assert compared > len(seeds) // 4
 
@@ -84,7 +94,10 @@ def test_raft_has_the_same_cores_and_witnesses(spec, sizes, eager):
 
     def orbits(rows):
         distinct = {row.tobytes() for row in rows & mask}
-        return {plain.code.print_of(np.frombuffer(row, np.int64), 0, 0, np.uint64(0)) for row in distinct}
+        return {
+            plain.code.print_of(np.frombuffer(row, np.int64), 0, 0, np.uint64(0))
+            for row in distinct
+        }
 
     def reached(outcome):
         return [depth is None for depth in outcome.witnesses.values()], outcome.left_scope
@@ -157,7 +170,9 @@ def test_which_guards_keep_the_premise(guard, monotone, load_spec):
 
 def test_thousands_of_states_with_one_core(load_spec):
     """No set of letters includes another, so covering keeps every state."""
-    protocol = load_spec(letters("Letter(self.now, n, True) in self.letters")).Letters(Scope(node=2, round=8))
+    protocol = load_spec(letters("Letter(self.now, n, True) in self.letters")).Letters(
+        Scope(node=2, round=8)
+    )
     assert check(protocol, cover=True, workers=2).distinct_states == sum(4**i for i in range(8))
 
 
@@ -177,14 +192,23 @@ SHOUTS = '''
 
 def test_steps_that_only_send_are_checked(load_spec):
     found = check(load_spec(letters(more=SHOUTS % "self.now")).Letters(), cover=True)
-    assert (found.property, [step.action for step, _ in found.trace.steps]) == ("moves", ["post", "shout"])
+    assert (found.property, [step.action for step, _ in found.trace.steps]) == (
+        "moves",
+        ["post", "shout"],
+    )
     with pytest.raises(SpecError, match="shout.* is undefined"):
-        check(load_spec(letters(more=SHOUTS % "self.now - 2")).Letters(), cover=True, properties=("fine",))
+        check(
+            load_spec(letters(more=SHOUTS % "self.now - 2")).Letters(),
+            cover=True,
+            properties=("fine",),
+        )
 
 
 def test_first_states_and_limits(load_spec, monkeypatch):
     monkeypatch.setattr(engine, "Compiled", compiled_once)
-    assert check(load_spec(letters(invariant="self.now > 0")).Letters(), cover=True).trace.steps == ()
+    assert (
+        check(load_spec(letters(invariant="self.now > 0")).Letters(), cover=True).trace.steps == ()
+    )
     with pytest.raises(SpecError, match="fine.* is undefined"):
         check(load_spec(letters(invariant="self.now - 1 >= 0")).Letters(), cover=True)
     protocol = load_spec(letters(invariant="not all(self.done[n] for n in Node)")).Letters()
@@ -198,14 +222,36 @@ def test_first_states_and_limits(load_spec, monkeypatch):
 def test_the_command_line(tmp_path, capsys):
     def result(*words):
         report = tmp_path / "report.json"
-        assert run(["check", "raft", "--nodes", "2", "--terms", "1", "--index", "1", *words, "--stats", "--json", str(report)]) == 0
+        assert (
+            run(
+                [
+                    "check",
+                    "raft",
+                    "--nodes",
+                    "2",
+                    "--terms",
+                    "1",
+                    "--index",
+                    "1",
+                    *words,
+                    "--stats",
+                    "--json",
+                    str(report),
+                ]
+            )
+            == 0
+        )
         found, printed = json.loads(report.read_text()), " ".join(capsys.readouterr().out.split())
         assert ("dropped, covering" in printed) == found["cover"]
         return found["cover"], found["distinct_states"], "warning: no covering" in printed
 
     cover, states, warned = result("--no-cover")
     assert (cover, warned) == (False, False)
-    assert result("--save", str(tmp_path / "search")) == result("--engine", "interpreter") == (False, states, True)
+    assert (
+        result("--save", str(tmp_path / "search"))
+        == result("--engine", "interpreter")
+        == (False, states, True)
+    )
     cover, fewer, warned = result()
     assert (cover, fewer < states, warned) == (True, True, False)
     assert result("--property", "deadlock")[0] is False
@@ -218,11 +264,22 @@ def test_the_cache_has_tables_for_these_actions_only(load_spec, tmp_path, monkey
     made, real = [], cached_tables.receipts
     monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
     monkeypatch.setattr(cached_tables, "WORTH_KEEPING", -1)
-    monkeypatch.setattr(cached_tables, "receipts", lambda *given: made.append(given) or real(*given))
+    monkeypatch.setattr(
+        cached_tables, "receipts", lambda *given: made.append(given) or real(*given)
+    )
     spec = load_spec(letters()).Letters
-    different = [Raft(SMALL), Raft(SMALL, without=("truncate",)), spec(), spec(Scope(node=3, round=3))]
+    different = [
+        Raft(SMALL),
+        Raft(SMALL, without=("truncate",)),
+        spec(),
+        spec(Scope(node=3, round=3)),
+    ]
     different.append(load_spec(letters(RECEIPT.replace("m.red", "not m.red"))).Letters())
-    for protocol in [*different, *different, load_spec(letters(invariant="self.now < 1")).Letters()]:
+    for protocol in [
+        *different,
+        *different,
+        load_spec(letters(invariant="self.now < 1")).Letters(),
+    ]:
         sent = message_sets(protocol, COVER)
         assert cached_tables.cached_receipts(protocol, sent) == real(protocol, sent)
     assert [protocol for protocol, _ in made] == different

@@ -30,8 +30,14 @@ IN_THE_PROGRAM = {
     "every step only sends": returns("same_core", True),
     "live messages count as dead": (r"dead = ~live0", "dead = ~(live0 & live0 - 1)"),
     "a sibling stands for all": returns("has_all", True),
-    "a new state retires its whole core": (r"(if shaded\(kept, old\))", r"if True or shaded(kept, old)"),
-    "a worker overlooks a successor": (r"range\(spans\[i\], ", "range(spans[i], -int(spans[i + 1] > 1) + "),
+    "a new state retires its whole core": (
+        r"(if shaded\(kept, old\))",
+        r"if True or shaded(kept, old)",
+    ),
+    "a worker overlooks a successor": (
+        r"range\(spans\[i\], ",
+        "range(spans[i], -int(spans[i + 1] > 1) + ",
+    ),
     "an action is left out": (r"\n    act_1_read\(S.*", ""),
 }
 
@@ -71,7 +77,9 @@ def test_in_the_program(name, protocol, monkeypatch):
 
 def test_a_state_is_never_expanded(protocol, monkeypatch):
     add = waiting.Waiting.add
-    monkeypatch.setattr(waiting.Waiting, "add", lambda self, urgent, others: add(self, urgent, others[:1]))
+    monkeypatch.setattr(
+        waiting.Waiting, "add", lambda self, urgent, others: add(self, urgent, others[:1])
+    )
     caught(protocol)
 
 
@@ -90,6 +98,11 @@ def test_an_invariant_is_not_checked(load_spec, monkeypatch):
 def test_a_guard_that_asks_for_absence_counts_as_monotone(load_spec, monkeypatch):
     monkeypatch.setattr(messages, "other_reads", lambda statements: set())
     shout = "\n    @action\n    def shout(self, n: Node) -> None:\n        self.letters |= {Letter(self.now, n, True)}\n"
-    found = check(load_spec(letters(f"not {RECEIPT}", "not any(self.done[n] for n in Node)", shout)).Letters(), cover=True)
+    found = check(
+        load_spec(
+            letters(f"not {RECEIPT}", "not any(self.done[n] for n in Node)", shout)
+        ).Letters(),
+        cover=True,
+    )
     assert found.verdict == "violated"
     assert "a state with more messages cannot do `read`" in found.warnings[0]

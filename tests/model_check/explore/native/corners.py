@@ -2,7 +2,22 @@
 
 from __future__ import annotations
 
-from spec.language import Map, Option, Ordered, Position, Protocol, Scope, Seq, Set, Sort, action, invariant, record, require, witness
+from spec.language import (
+    Map,
+    Option,
+    Ordered,
+    Position,
+    Protocol,
+    Scope,
+    Seq,
+    Set,
+    Sort,
+    action,
+    invariant,
+    record,
+    require,
+    witness,
+)
 
 
 class Node(Sort):
@@ -80,7 +95,13 @@ class Guarded(Protocol):
     @action
     def by_filter(self) -> None:
         """A comprehension's filter, and a helper's early return."""
-        self.reports = Set({Report(n, self.top[n], Set({m for m in Node if m == self.leader})) for n in Node if self.top[n] is not None})
+        self.reports = Set(
+            {
+                Report(n, self.top[n], Set({m for m in Node if m == self.leader}))
+                for n in Node
+                if self.top[n] is not None
+            }
+        )
         self.floor = self.level_of(self.leader)
 
     def level_of(self, n: Option[Node]) -> Level:
@@ -101,7 +122,9 @@ class Guarded(Protocol):
     @invariant
     def numbers_compare_with_options(self) -> bool:
         """None is unequal to every number, and not in a tuple of them."""
-        return all(self.top[n] is None or self.top[n] in (0, 1) for n in Node) and all(self.top[n] != 1 or self.top[n] is not None for n in Node)
+        return all(self.top[n] is None or self.top[n] in (0, 1) for n in Node) and all(
+            self.top[n] != 1 or self.top[n] is not None for n in Node
+        )
 
     @witness
     def unequal_to_zero(self) -> bool:
@@ -179,13 +202,22 @@ class LeavesInQuantifier(Climb):
     def guards(self) -> None:
         """The rest of a guard, and of a quantifier around it."""
         require(all(self.height[n] == 1 for n in Node))
-        require(any(any(self.height[n] + 1 == self.low for n in Node) or self.low - 1 == self.low for _ in Node))
+        require(
+            any(
+                any(self.height[n] + 1 == self.low for n in Node) or self.low - 1 == self.low
+                for _ in Node
+            )
+        )
 
     @action
     def store(self) -> None:
         """The value of an entry, then what follows it in the same expression."""
         require(all(self.height[n] == 1 for n in Node))
-        self.low = self.low - 1 if any(self.height[n] + 1 == self.low for n in Node) else self.tape[self.tape.last]
+        self.low = (
+            self.low - 1
+            if any(self.height[n] + 1 == self.low for n in Node)
+            else self.tape[self.tape.last]
+        )
 
 
 class LeavesAfterUndefined(Climb):
@@ -204,7 +236,10 @@ class SpliceInOrder(Climb):
     @action
     def splice(self) -> None:
         """The position is undefined, the window leaves the scope."""
-        self.tape = self.tape.splice(self.tape.last - 1, self.tape.append(self.low).append(self.low).window(self.tape.last, self.tape.last))
+        self.tape = self.tape.splice(
+            self.tape.last - 1,
+            self.tape.append(self.low).append(self.low).window(self.tape.last, self.tape.last),
+        )
 
 
 class FieldOfNone(Protocol):
@@ -268,5 +303,13 @@ class LargerSets(LargeSets):
     default_scope = Scope(node=2, level=70)
 
 
-DEFINED = ("LargeSets", "LargerSets", "Guarded", "LeavesInLoop", "LeavesInLaterTurn", "FailsInInnerLoop", "LeavesInQuantifier")
+DEFINED = (
+    "LargeSets",
+    "LargerSets",
+    "Guarded",
+    "LeavesInLoop",
+    "LeavesInLaterTurn",
+    "FailsInInnerLoop",
+    "LeavesInQuantifier",
+)
 UNDEFINED = ("LeavesAfterUndefined", "SpliceInOrder", "FieldOfNone")

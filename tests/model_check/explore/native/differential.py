@@ -23,7 +23,19 @@ from model_check.explore import random_walks as walks
 from model_check.explore.contract import Options, Outcome
 from model_check.explore.random_walks import Task, Walked
 from spec.language import IonianError, Map, Protocol, ScopeError, Seq, State, Window
-from spec.language.types import BoolType, EnumType, MapType, OptionType, RecordType, SeqType, SetType, SortType, Type, WindowType, elements_of
+from spec.language.types import (
+    BoolType,
+    EnumType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+    elements_of,
+)
 from spec.language.values import elements
 
 
@@ -62,11 +74,17 @@ def agreed(expected: dict[str, object], found: dict[str, object], what: str) -> 
     return expected
 
 
-def compare(protocol: Protocol, options: Options, workers: tuple[int, ...] = (1,)) -> dict[str, object]:
+def compare(
+    protocol: Protocol, options: Options, workers: tuple[int, ...] = (1,)
+) -> dict[str, object]:
     """Explore with the interpreter and with the native engine; AssertionError where they differ."""
     expected = result(lambda: figures(interpreter.explore(protocol, options)))
     for count in workers:
-        found = result(lambda n=count: figures(native.explore(protocol, dataclasses.replace(options, workers=n))))
+        found = result(
+            lambda n=count: figures(
+                native.explore(protocol, dataclasses.replace(options, workers=n))
+            )
+        )
         agreed(expected, found, f"{protocol!r} {options} workers={count}")
     return expected
 
@@ -79,7 +97,11 @@ def compare_walks(protocol: Protocol, task: Task) -> dict[str, object]:
         del found["seconds"], found["compile_seconds"]
         return found
 
-    return agreed(result(lambda: walked(walks.walk)), result(lambda: walked(native.walk)), f"{protocol!r} {task}")
+    return agreed(
+        result(lambda: walked(walks.walk)),
+        result(lambda: walked(native.walk)),
+        f"{protocol!r} {task}",
+    )
 
 
 def random_value(type_: Type, sizes: Mapping[type, int], chance: random.Random) -> Any:
@@ -98,20 +120,38 @@ def random_value(type_: Type, sizes: Mapping[type, int], chance: random.Random) 
         case SetType(of=of):
             return frozenset(random_value(of, sizes, chance) for _ in range(chance.randint(0, 3)))
         case SeqType(index=index, of=of):
-            return Seq(index.cls, 0, tuple(random_value(of, sizes, chance) for _ in range(chance.randint(0, sizes[index.cls]))))
+            return Seq(
+                index.cls,
+                0,
+                tuple(
+                    random_value(of, sizes, chance)
+                    for _ in range(chance.randint(0, sizes[index.cls]))
+                ),
+            )
         case WindowType(index=index, of=of):
             after = chance.randint(0, sizes[index.cls])
-            return Window(index.cls, after, tuple(random_value(of, sizes, chance) for _ in range(chance.randint(0, sizes[index.cls] - after))))
+            return Window(
+                index.cls,
+                after,
+                tuple(
+                    random_value(of, sizes, chance)
+                    for _ in range(chance.randint(0, sizes[index.cls] - after))
+                ),
+            )
         case MapType(keys=keys, value=of):
             combined = itertools.product(*(elements_of(k, sizes) for k in keys))
-            return Map({(k if len(k) > 1 else k[0]): random_value(of, sizes, chance) for k in combined})
+            return Map(
+                {(k if len(k) > 1 else k[0]): random_value(of, sizes, chance) for k in combined}
+            )
     raise AssertionError(type_)
 
 
 def random_state(protocol: Protocol, chance: random.Random) -> State:
     """A state within the protocol's scope, reachable or not."""
     sizes = protocol.context.sizes
-    found: State = type(protocol).state_of(**{v.name: random_value(v.type, sizes, chance) for v in protocol.ir.variables})
+    found: State = type(protocol).state_of(
+        **{v.name: random_value(v.type, sizes, chance) for v in protocol.ir.variables}
+    )
     return found
 
 
@@ -120,8 +160,15 @@ def uncompiled(*arguments: object, program: str = "python") -> str:
     here = Path(__file__).parent
     root = here.parents[3]
     with tempfile.TemporaryDirectory() as cache:
-        environment = {**os.environ, "IONIAN_PROGRAM": program, "PYTHONPATH": str(root), "IONIAN_CACHE_DIR": cache}
+        environment = {
+            **os.environ,
+            "IONIAN_PROGRAM": program,
+            "PYTHONPATH": str(root),
+            "IONIAN_CACHE_DIR": cache,
+        }
         command = [sys.executable, str(here / "uncompiled.py"), *map(str, arguments)]
-        done = subprocess.run(command, env=environment, cwd=root, capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            command, env=environment, cwd=root, capture_output=True, text=True, check=False
+        )
     assert done.returncode == 0, done.stdout[-3000:] + done.stderr[-12_000:]
     return done.stdout

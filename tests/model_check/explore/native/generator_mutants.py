@@ -33,7 +33,15 @@ def _append_forgets(self: Translator, e: ir.Append) -> str:
 
 
 def _splice_keeps_one_more(original: Callable[..., str]) -> Callable[..., str]:
-    def joined(self: Translator, sequence: str, keep: str, window: str, last: str, capacity: int, width: int) -> str:
+    def joined(
+        self: Translator,
+        sequence: str,
+        keep: str,
+        window: str,
+        last: str,
+        capacity: int,
+        width: int,
+    ) -> str:
         return original(self, sequence, keep, window, keep, capacity, width)
 
     return joined
@@ -73,7 +81,9 @@ def _forgets_nothing(rows: Any, start: int, length: int, tag: int, total: Any) -
 def _changes_while_it_looks(self: actions.ActionTranslator, slot: Slot, s: ir.Store) -> None:
     self._copy()
     self._clear(slot)
-    self._collect(s.value, lambda member: self._change(slot, self._place_in(slot, member), adds=True))
+    self._collect(
+        s.value, lambda member: self._change(slot, self._place_in(slot, member), adds=True)
+    )
 
 
 def _last_not_first(original: Callable[..., str]) -> Callable[..., str]:
@@ -134,7 +144,9 @@ def _text_with(old: str, new: str) -> Callable[[Program], str]:
 
 
 def _difference_is_union(self: Translator, e: ir.SetOperation) -> str:
-    return f"({self.value(e.left)} {'|' if e.operator == '-' else e.operator} {self.value(e.right)})"
+    return (
+        f"({self.value(e.left)} {'|' if e.operator == '-' else e.operator} {self.value(e.right)})"
+    )
 
 
 def _sums_all(original: Callable[..., str]) -> Callable[..., str]:
@@ -157,22 +169,58 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "any set is a quorum": (Translator, "_IsQuorum", _no_quorum),
     "half is a majority": (Translator, "_IsMajority", _half_is_a_majority(Translator._IsMajority)),
     "a large set made anew keeps what it held": (runtime, "tail_clear", _forgets_nothing),
-    "a large set is made anew in place": (actions.ActionTranslator, "_store_large", _changes_while_it_looks),
+    "a large set is made anew in place": (
+        actions.ActionTranslator,
+        "_store_large",
+        _changes_while_it_looks,
+    ),
     "first is last": (Translator, "_First", _last_not_first(Translator._First)),
-    "nothing leaves the scope": (actions.ActionTranslator, "leave_if", _never_leaves(Translator.leave_if)),
+    "nothing leaves the scope": (
+        actions.ActionTranslator,
+        "leave_if",
+        _never_leaves(Translator.leave_if),
+    ),
     "a failing loop goes on": (Writer, "leave", _goes_on_after_failing),
     "guards stand above empty sets": (actions, "_split", _hoists_over_empty(actions._split)),
-    "actions do not see their own writes": (actions.ActionTranslator, "_copy", _reads_the_old_state(actions.ActionTranslator._copy)),
+    "actions do not see their own writes": (
+        actions.ActionTranslator,
+        "_copy",
+        _reads_the_old_state(actions.ActionTranslator._copy),
+    ),
     ORDER: (Comparisons, "_comparison", stored_ascending(Comparisons._comparison)),
     "a sum forgets its filter": (Translator, "_Total", _sums_all(Translator._Total)),
     "one sequence hides the next": (Translator, "_Concat", lambda self, e: self.value(e.left)),
     "difference is union": (Translator, "_SetOperation", _difference_is_union),
-    "walks take steps that change nothing": (Program, "_text", _text_with("if same_rows(row, 0,", "if False and same_rows(row, 0,")),
-    "the first depth of a witness stays": (Program, "_text", _text_with("reached[i] <= depth", "reached[i] < 1 << 62")),
-    "a walk's bad step goes on": (Program, "_text", _text_with("notes[STEP_PROPERTY] = bad\n            return\n", "notes[STEP_PROPERTY] = bad\n")),
-    "messages are sent whenever": (Program, "_text", _text_with("            if EAGER:\n", "            if False:\n")),
+    "walks take steps that change nothing": (
+        Program,
+        "_text",
+        _text_with("if same_rows(row, 0,", "if False and same_rows(row, 0,"),
+    ),
+    "the first depth of a witness stays": (
+        Program,
+        "_text",
+        _text_with("reached[i] <= depth", "reached[i] < 1 << 62"),
+    ),
+    "a walk's bad step goes on": (
+        Program,
+        "_text",
+        _text_with(
+            "notes[STEP_PROPERTY] = bad\n            return\n", "notes[STEP_PROPERTY] = bad\n"
+        ),
+    ),
+    "messages are sent whenever": (
+        Program,
+        "_text",
+        _text_with("            if EAGER:\n", "            if False:\n"),
+    ),
     "any step sends": (Layout, "cover", lambda *_: {}),
-    "one fingerprint hides another": (Program, "_text", _text_with("(print_at(recent, spot, WIDE) ^ mark)", "np.uint64(print_at(recent, spot, WIDE) == 0)")),
+    "one fingerprint hides another": (
+        Program,
+        "_text",
+        _text_with(
+            "(print_at(recent, spot, WIDE) ^ mark)", "np.uint64(print_at(recent, spot, WIDE) == 0)"
+        ),
+    ),
 }
 
 NAMES = tuple(_MUTANTS)

@@ -7,7 +7,23 @@ from collections.abc import Callable
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 
-from random_types import BOOL, COLOUR, INDEX, ITEM, MEMBERS, NODE, RULES, SORTS, TERM, Kind, Types, opt, seq, set_of, window
+from random_types import (
+    BOOL,
+    COLOUR,
+    INDEX,
+    ITEM,
+    MEMBERS,
+    NODE,
+    RULES,
+    SORTS,
+    TERM,
+    Kind,
+    Types,
+    opt,
+    seq,
+    set_of,
+    window,
+)
 
 
 @dataclass
@@ -49,10 +65,14 @@ class Expressions(Types):
 
     def readable(self, kind: Kind) -> list[Callable[[int], str]]:
         """Ways to read a value of a type: locals, variables, fields."""
-        found: list[Callable[[int], str]] = [lambda d, n=n: n for n, k in self.scene.locals if k == kind]
+        found: list[Callable[[int], str]] = [
+            lambda d, n=n: n for n, k in self.scene.locals if k == kind
+        ]
         for n, k in self.scene.locals:
             if k[0] == "rec":
-                found += [lambda d, n=n, f=f: f"{n}.{f}" for f, t in self.records[k[1]] if t == kind]
+                found += [
+                    lambda d, n=n, f=f: f"{n}.{f}" for f, t in self.records[k[1]] if t == kind
+                ]
             if k[0] in ("seq", "win") and kind == INDEX:
                 found += [lambda d, n=n: f"{n}.last", lambda d, n=n: f"{n}.after"]
         if self.scene.reads:
@@ -65,7 +85,11 @@ class Expressions(Types):
                 elif k[0] == "map" and k[2] == kind and not self.plain:
                     found.append(lambda d, v=v, k=k: f"{who}.{v}[{self.keys(k, d)}]")
                 elif k[0] == "rec":
-                    found += [lambda d, v=v, f=f: f"{who}.{v}.{f}" for f, t in self.records[k[1]] if t == kind]
+                    found += [
+                        lambda d, v=v, f=f: f"{who}.{v}.{f}"
+                        for f, t in self.records[k[1]]
+                        if t == kind
+                    ]
                 elif k[0] == "seq" and kind == INDEX:
                     found.append(lambda d, v=v: f"{who}.{v}.last")
         return found
@@ -109,7 +133,17 @@ class Expressions(Types):
 
     def clash(self) -> str:
         """A short condition whose parts mostly fail."""
-        return self.pick([self.order, self.order, self.order, self.compare, self.member, self.junction, self.quantifier])(1)
+        return self.pick(
+            [
+                self.order,
+                self.order,
+                self.order,
+                self.compare,
+                self.member,
+                self.junction,
+                self.quantifier,
+            ]
+        )(1)
 
     def helper_call(self, kind: Kind, depth: int) -> str:
         if not (self.scene.calls and self.scene.reads):
@@ -145,7 +179,11 @@ class Expressions(Types):
                 return "Seq.empty(Index)"
             case ("win", of):
                 fitting = self.readable(seq(of))
-                return self.empty_window(self.pick(fitting)(0)) if fitting else self.pick(self.readable(kind))(0)
+                return (
+                    self.empty_window(self.pick(fitting)(0))
+                    if fitting
+                    else self.pick(self.readable(kind))(0)
+                )
         raise AssertionError(kind)
 
     def empty_window(self, sequence: str) -> str:
@@ -165,7 +203,11 @@ class Expressions(Types):
                 if not named:
                     ways.append(guarded)
             if ordered:
-                ways += [lambda: f"{self.pick(['min', 'max'])}({self.expr(kind, depth - 1)}, {self.expr(kind, depth - 1)})"]
+                ways += [
+                    lambda: (
+                        f"{self.pick(['min', 'max'])}({self.expr(kind, depth - 1)}, {self.expr(kind, depth - 1)})"
+                    )
+                ]
                 if self.scene.leaving:
                     ways += [lambda: f"{self.atom(kind, depth - 1)} + 1"] * 2
 
@@ -190,13 +232,21 @@ class Expressions(Types):
         for way in self.readable(seq(kind)) + self.readable(window(kind)):
             held = way(0)
             if not named:
-                found.append(lambda held=held: f"({held}[{held}.last] if {held}.after != {held}.last else {self.expr(kind, depth - 1)})")
+                found.append(
+                    lambda held=held: (
+                        f"({held}[{held}.last] if {held}.after != {held}.last else {self.expr(kind, depth - 1)})"
+                    )
+                )
             if self.scene.loose:
                 found.append(lambda held=held: f"{held}[{self.expr(INDEX, depth - 1)}]")
         return found[:3]
 
     def _enum(self, kind: Kind, depth: int, named: bool) -> str:
-        ways = [lambda: self.least(kind), *self.entries(kind, depth, named)] if depth > 0 else [lambda: self.least(kind)]
+        ways = (
+            [lambda: self.least(kind), *self.entries(kind, depth, named)]
+            if depth > 0
+            else [lambda: self.least(kind)]
+        )
         return self.pick(ways)()
 
     def _rec(self, kind: Kind, depth: int, named: bool) -> str:
@@ -233,7 +283,9 @@ class Expressions(Types):
             return "Set()" if not named else f"Set({{{self.expr(of, 0)}}})"
         ways = [
             lambda: f"Set({{{self.expr(of, depth - 1, named=True)}}})",
-            lambda: f"({self.expr(kind, depth - 1, named=True)} {self.pick('|&-')} {self.expr(kind, depth - 1)})",
+            lambda: (
+                f"({self.expr(kind, depth - 1, named=True)} {self.pick('|&-')} {self.expr(kind, depth - 1)})"
+            ),
             lambda: self.comprehension(of, depth),
             lambda: self.comprehension(of, depth),
         ]
@@ -260,11 +312,17 @@ class Expressions(Types):
         return " ".join(parts)
 
     def domain(self) -> tuple[str, Kind, bool]:
-        ways: list[tuple[str, Kind, bool]] = [(str(k[1]), k, False) for k in (NODE, ITEM, TERM, COLOUR)]
+        ways: list[tuple[str, Kind, bool]] = [
+            (str(k[1]), k, False) for k in (NODE, ITEM, TERM, COLOUR)
+        ]
         ways += [("quorums(Node)", set_of(NODE), False)]
         for name, k in [
             *self.scene.locals,
-            *(((f"{self.scene.reads}.{v}", k) for v, k in self.variables if v != self.scene.avoid) if self.scene.reads else ()),
+            *(
+                ((f"{self.scene.reads}.{v}", k) for v, k in self.variables if v != self.scene.avoid)
+                if self.scene.reads
+                else ()
+            ),
         ]:
             if k[0] == "set":
                 ways += [(name, k[1], True)] * 2
@@ -287,15 +345,24 @@ class Expressions(Types):
             ways += [lambda: f"{held}.append({self.expr(of, depth - 1)})"] * 3
         windows = self.readable(window(of))
         source = self.pick(ready)(0)
-        other = self.pick(windows)(0) if windows and self.odds(50) else f"{source}.window({self.pick(['Index(0)', f'{source}.last'])}, {source}.last)"
+        other = (
+            self.pick(windows)(0)
+            if windows and self.odds(50)
+            else f"{source}.window({self.pick(['Index(0)', f'{source}.last'])}, {source}.last)"
+        )
         if not named:
             ways += [
                 lambda: "Seq.empty(Index)",
                 lambda: f"({held}.extend({other}) if {other}.after <= {held}.last else {held})",
-                lambda: f"({held}.splice({other}.last, {other}) if {other}.after < {other}.last and {other}.last <= {held}.last else {held})",
+                lambda: (
+                    f"({held}.splice({other}.last, {other}) if {other}.after < {other}.last and {other}.last <= {held}.last else {held})"
+                ),
             ]
         if self.scene.loose:
-            ways += [lambda: f"{held}.extend({other})", lambda: f"{held}.splice({self.expr(INDEX, depth - 1)}, {other})"]
+            ways += [
+                lambda: f"{held}.extend({other})",
+                lambda: f"{held}.splice({self.expr(INDEX, depth - 1)}, {other})",
+            ]
         return self.pick(ways)()
 
     def _win(self, kind: Kind, depth: int, named: bool) -> str:
@@ -306,7 +373,11 @@ class Expressions(Types):
         ways = [lambda: self.empty_window(held), lambda: f"{held}.window(Index(0), {held}.last)"]
         if depth > 0 and not named:
             at = self.atom(INDEX, 0)
-            ways.append(lambda: f"({held}.window({at}, {held}.last) if {at} <= {held}.last else {self.empty_window(held)})")
+            ways.append(
+                lambda: (
+                    f"({held}.window({at}, {held}.last) if {at} <= {held}.last else {self.empty_window(held)})"
+                )
+            )
         if depth > 0 and self.scene.loose:
             ways.append(lambda: f"{held}.window({self.expr(INDEX, depth - 1)}, {held}.last)")
         return self.pick(ways)()
@@ -327,19 +398,42 @@ class Expressions(Types):
     def decided(self, depth: int) -> str:
         """Whether members are a quorum of a sort, or a majority of a set."""
         members = self.expr(set_of(NODE), depth - 1, named=True)
-        return f"is_quorum({members}, Node)" if self.odds(50) else f"is_majority({members}, {self.expr(set_of(NODE), depth - 1, named=True)})"
+        return (
+            f"is_quorum({members}, Node)"
+            if self.odds(50)
+            else f"is_majority({members}, {self.expr(set_of(NODE), depth - 1, named=True)})"
+        )
 
     def compare(self, depth: int) -> str:
         kinds = [
-            k for k in [*SORTS, INDEX, COLOUR, BOOL, *(k for _, k in self.variables if k[0] != "map"), *(k for _, k in self.scene.locals)] if self.readable(k)
+            k
+            for k in [
+                *SORTS,
+                INDEX,
+                COLOUR,
+                BOOL,
+                *(k for _, k in self.variables if k[0] != "map"),
+                *(k for _, k in self.scene.locals),
+            ]
+            if self.readable(k)
         ]
         if not kinds:
             return self.least(BOOL)
         kind = self.pick(kinds)
-        left = self.failing(kind) if kind in (TERM, INDEX) and self.fails() else self.pick(self.readable(kind))(0)
+        left = (
+            self.failing(kind)
+            if kind in (TERM, INDEX) and self.fails()
+            else self.pick(self.readable(kind))(0)
+        )
         if kind in (TERM, INDEX) and self.odds(30):
-            return f"({left} {self.pick(['==', '!=', '<', '<=', '>', '>='])} {self.pick(['0', '1'])})"
-        right = "None" if kind[0] == "opt" and self.odds(20) else self.expr(kind, depth - 1, named=kind[0] in ("seq", "win"))
+            return (
+                f"({left} {self.pick(['==', '!=', '<', '<=', '>', '>='])} {self.pick(['0', '1'])})"
+            )
+        right = (
+            "None"
+            if kind[0] == "opt" and self.odds(20)
+            else self.expr(kind, depth - 1, named=kind[0] in ("seq", "win"))
+        )
         return f"({left} {self.pick(['==', '!='])} {right})"
 
     def order(self, depth: int) -> str:
@@ -355,12 +449,24 @@ class Expressions(Types):
             return f"({self.first(kind, depth)} {self.pick(['==', '!='])} {parts[0]})"
         if options and self.odds(40):
             held = self.pick(options)(0)
-            return f"({held} is {self.pick(['None or', 'not None and'])} {held} <= {parts[0]})" if self.odds(80) else f"({text})"
+            return (
+                f"({held} is {self.pick(['None or', 'not None and'])} {held} <= {parts[0]})"
+                if self.odds(80)
+                else f"({text})"
+            )
         return f"({text})"
 
     def member(self, depth: int) -> str:
-        sets = [k for _, k in [*self.variables, *self.scene.locals] if k[0] == "set" and self.readable(k)]
-        sets += [k[2] for _, k in self.variables if k[0] == "map" and k[2][0] == "set" and self.readable(k[2])]
+        sets = [
+            k
+            for _, k in [*self.variables, *self.scene.locals]
+            if k[0] == "set" and self.readable(k)
+        ]
+        sets += [
+            k[2]
+            for _, k in self.variables
+            if k[0] == "map" and k[2][0] == "set" and self.readable(k[2])
+        ]
         kind = self.pick([*sets, set_of(NODE), set_of(TERM)])
         if self.odds(15):
             return f"({self.expr(COLOUR, 0, named=True)} in (Colour.RED, Colour.BLUE))"
@@ -371,8 +477,16 @@ class Expressions(Types):
         return "(" + f" {self.pick(['and', 'or'])} ".join(parts) + ")"
 
     def none(self, depth: int) -> str:
-        kinds = [k for _, k in [*self.variables, *self.scene.locals] if k[0] == "opt" and self.readable(k)]
-        kinds += [k[2] for _, k in self.variables if k[0] == "map" and k[2][0] == "opt" and self.readable(k[2])]
+        kinds = [
+            k
+            for _, k in [*self.variables, *self.scene.locals]
+            if k[0] == "opt" and self.readable(k)
+        ]
+        kinds += [
+            k[2]
+            for _, k in self.variables
+            if k[0] == "map" and k[2][0] == "opt" and self.readable(k[2])
+        ]
         if not kinds:
             return self.compare(depth)
         kind = self.pick(kinds)

@@ -34,10 +34,17 @@ class Recording(Generator):
 
     def declarations(self) -> list[str]:
         note = ["    def note(self, t: Term) -> None:", "        self.trail = self.trail.append(t)"]
-        return [*super().declarations(), *marked(f"    {name}: History[{type_}]" for name, (type_, _) in HISTORY.items()), *marked(note)]
+        return [
+            *super().declarations(),
+            *marked(f"    {name}: History[{type_}]" for name, (type_, _) in HISTORY.items()),
+            *marked(note),
+        ]
 
     def init_body(self) -> list[str]:
-        return [*super().init_body(), *marked(f"self.{name} = {value}" for name, (_, value) in HISTORY.items())]
+        return [
+            *super().init_body(),
+            *marked(f"self.{name} = {value}" for name, (_, value) in HISTORY.items()),
+        ]
 
     def statement(self, depth: int, loop: str) -> list[str]:
         node, local = loop or self.expr(NODE, 0), self.name("h")
@@ -47,7 +54,12 @@ class Recording(Generator):
                 ["self.count += 1"],
                 [f"self.note({self.expr(TERM, 0)})"],
                 [f"{local} = self.count + 1", f"self.note({local})"],
-                [f"if self.count > 0 and {self.expr(BOOL, 0)}:", "    self.count -= 1", "elif len(self.trail) > 0:", "    (self.count) = self.trail.head"],
+                [
+                    f"if self.count > 0 and {self.expr(BOOL, 0)}:",
+                    "    self.count -= 1",
+                    "elif len(self.trail) > 0:",
+                    "    (self.count) = self.trail.head",
+                ],
             ]
         return [*marked(self.pick(ways)), *(super().statement(depth, loop) or ["pass"])]
 
@@ -64,7 +76,10 @@ def pairs(seeds: Iterable[int], folder: Path) -> Iterator[tuple[Protocol, Protoc
             plain = _protocol(re.sub(r".*# history\n", "", text), seed, folder)
         except SpecError:
             continue
-        if all(interpreter.explore(plain, Options(max_depth=depth)).distinct_states < 40 for depth in (1, 2, 4, 40)):
+        if all(
+            interpreter.explore(plain, Options(max_depth=depth)).distinct_states < 40
+            for depth in (1, 2, 4, 40)
+        ):
             yield plain, _protocol(text, seed, folder)
 
 

@@ -18,10 +18,23 @@ class Endless(Generator):
         parameters = [("each", ("sort", "Node"))] if self.odds(50) else []
         with self.within(locals=parameters, calls=True):
             tests = [self.expr(BOOL, self.width) for _ in range(2 if kind == "leads_to" else 1)]
-        return self.method(f"{kind}_{i}", parameters, [f"return {', '.join(tests)}"], kind, "tuple[bool, bool]" if kind == "leads_to" else "bool")
+        return self.method(
+            f"{kind}_{i}",
+            parameters,
+            [f"return {', '.join(tests)}"],
+            kind,
+            "tuple[bool, bool]" if kind == "leads_to" else "bool",
+        )
 
     def protocol(self) -> str:
-        text = super().protocol().replace("spec.language import (", f"spec.language import (may_end, {', '.join(ir.TEMPORAL)},")
+        text = (
+            super()
+            .protocol()
+            .replace(
+                "spec.language import (",
+                f"spec.language import (may_end, {', '.join(ir.TEMPORAL)},",
+            )
+        )
         return "\n".join([text, *self.method("anywhere", [], ["return True"], "may_end", "bool")])
 
 
@@ -47,8 +60,14 @@ def make_fair(cls: type[Protocol], chance: random.Random) -> None:
     """
     weak, strong = list[str](), list[str]()
     for act in cls.ir.actions:
-        names = [b.name for b in act.parameters if isinstance(b.domain, ir.SortDomain) and chance.random() < 0.6]
-        chance.choice([weak, weak, strong, strong, []]).append(f"{act.name}({', '.join(names)})" if names else act.name)
+        names = [
+            b.name
+            for b in act.parameters
+            if isinstance(b.domain, ir.SortDomain) and chance.random() < 0.6
+        ]
+        chance.choice([weak, weak, strong, strong, []]).append(
+            f"{act.name}({', '.join(names)})" if names else act.name
+        )
     if len(cls.ir.actions) > 1 and chance.random() < 0.6:
         chance.choice([weak, strong]).append(together(chance.sample(cls.ir.actions, 2), chance))
     cls.weakly_fair, cls.strongly_fair = tuple(weak), tuple(strong)

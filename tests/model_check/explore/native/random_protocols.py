@@ -37,7 +37,9 @@ class Generator(Expressions):
         return lines or ["pass"]
 
     def statement(self, depth: int, loop: str) -> list[str]:
-        ways: list[Callable[[], list[str]]] = [lambda: self.assign(loop)] * 6 + [lambda: self.insert(loop)] * 4
+        ways: list[Callable[[], list[str]]] = [lambda: self.assign(loop)] * 6 + [
+            lambda: self.insert(loop)
+        ] * 4
         if not loop and any(k[0] == "seq" for _, k in self.variables):
             ways += [self.sequence] * 4
         if not loop:
@@ -55,7 +57,15 @@ class Generator(Expressions):
         return [f"require({self.expr(BOOL, self.width)}{rule})"]
 
     def let(self) -> list[str]:
-        kind = self.pick([self.small, self.record_kind, lambda: set_of(self.pick([NODE, ITEM])), lambda: seq(TERM), lambda: opt(TERM)])()
+        kind = self.pick(
+            [
+                self.small,
+                self.record_kind,
+                lambda: set_of(self.pick([NODE, ITEM])),
+                lambda: seq(TERM),
+                lambda: opt(TERM),
+            ]
+        )()
         ready = self.readable(kind)
         if kind[0] in ("seq", "win", "opt"):
             if not ready:
@@ -67,15 +77,26 @@ class Generator(Expressions):
         self.scene.locals.append((x, kind))
         return [f"{x} = {text}"]
 
-    def target(self, loop: str, wanted: Callable[[Kind], bool] = lambda k: True) -> tuple[str, Kind] | None:
+    def target(
+        self, loop: str, wanted: Callable[[Kind], bool] = lambda k: True
+    ) -> tuple[str, Kind] | None:
         options: list[tuple[str, Kind]] = []
         for v, k in self.variables:
             if k[0] == "map":
                 if not wanted(k[2]):
                     continue
                 if loop and NODE in k[1]:
-                    at = self.chance.randrange(len(k[1])) if all(x == NODE for x in k[1]) else k[1].index(NODE)
-                    options.append((f"self.{v}[{', '.join(loop if i == at else self.expr(x, 1) for i, x in enumerate(k[1]))}]", k[2]))
+                    at = (
+                        self.chance.randrange(len(k[1]))
+                        if all(x == NODE for x in k[1])
+                        else k[1].index(NODE)
+                    )
+                    options.append(
+                        (
+                            f"self.{v}[{', '.join(loop if i == at else self.expr(x, 1) for i, x in enumerate(k[1]))}]",
+                            k[2],
+                        )
+                    )
                 elif not loop:
                     options.append((f"self.{v}[{self.keys(k, 2)}]", k[2]))
             elif wanted(k) and not loop:
@@ -100,32 +121,47 @@ class Generator(Expressions):
         text = f"self.{variable}"
         if self.odds(50):
             return [f"{text} = {text}.append({self.expr(kind[1], 1)})"]
-        return [f"{text} = {self._seq(kind, self.width, True)}" if self.odds(30) else f"{text} = {self._seq(kind, self.width, False)}"]
+        return [
+            f"{text} = {self._seq(kind, self.width, True)}"
+            if self.odds(30)
+            else f"{text} = {self._seq(kind, self.width, False)}"
+        ]
 
     def whole_map(self, variable: str, kind: Kind) -> str:
         with self.within(avoid=variable) as scene:
             names = [self.name("k") for _ in kind[1]]
             scene.locals += list(zip(names, kind[1], strict=True))
-            binders = " ".join(f"for {n} in {written(k)}" for n, k in zip(names, kind[1], strict=True))
+            binders = " ".join(
+                f"for {n} in {written(k)}" for n, k in zip(names, kind[1], strict=True)
+            )
             key = names[0] if len(names) == 1 else f"({', '.join(names)})"
             return f"self.{variable} = Map({{{key}: {self.expr(kind[2], self.width)} {binders}}})"
 
     def insert(self, loop: str) -> list[str]:
         """Sets change by one or two elements; in a loop any set may grow."""
         sets = [(f"self.{v}", k) for v, k in self.variables if k[0] == "set"]
-        found = self.pick(sets) if sets and self.odds(70) else self.target(loop, lambda k: k[0] == "set")
+        found = (
+            self.pick(sets)
+            if sets and self.odds(70)
+            else self.target(loop, lambda k: k[0] == "set")
+        )
         if found is None:
             return []
         text, kind = found
         sign = self.pick(["|=", "|=", "|=", "-="])
-        elements = ", ".join(self.expr(kind[1], self.width, named=True) for _ in range(self.pick([1, 1, 1, 2])))
+        elements = ", ".join(
+            self.expr(kind[1], self.width, named=True) for _ in range(self.pick([1, 1, 1, 2]))
+        )
         return [f"{text} {sign} {{{elements}}}"]
 
     def branch(self, depth: int, loop: str) -> list[str]:
         lines = [f"if {self.expr(BOOL, self.width)}:"]
         lines += ["    " + line for line in self.statements(depth - 1, self.pick([1, 2]), loop)]
         if self.odds(50):
-            lines += ["else:", *("    " + line for line in self.statements(depth - 1, self.pick([1, 2]), loop))]
+            lines += [
+                "else:",
+                *("    " + line for line in self.statements(depth - 1, self.pick([1, 2]), loop)),
+            ]
         return lines
 
     def loop(self, depth: int) -> list[str]:
@@ -144,17 +180,33 @@ class Generator(Expressions):
     def protocol(self) -> str:
         for i in range(self.pick([1, 2])):
             # Windows and sequences need a sequence in view to be made from: see `least`.
-            self.records[f"R{i}"] = [(f"f{j}", self.field_kind()) for j in range(self.pick([1, 2, 3]))]
+            self.records[f"R{i}"] = [
+                (f"f{j}", self.field_kind()) for j in range(self.pick([1, 2, 3]))
+            ]
         needed = {k[1] for fields in self.records.values() for _, k in fields if k[0] == "win"}
-        self.variables = [("node", NODE), ("item", ITEM), ("term", TERM), *((f"s{i}", seq(k)) for i, k in enumerate(sorted(needed)))]
+        self.variables = [
+            ("node", NODE),
+            ("item", ITEM),
+            ("term", TERM),
+            *((f"s{i}", seq(k)) for i, k in enumerate(sorted(needed))),
+        ]
         if self.odds(40):
             self.variables += [("log", seq(TERM)), ("tape", seq(self.pick([TERM, TERM, NODE])))]
         self.variables += [(f"u{i}", self.variable_kind()) for i in range(self.pick([1, 2, 2, 3]))]
         # No value of a window's type can be written in init.
-        self.variables = [(n, k) for n, k in self.variables if not self.windowed(k) or k[0] == "set" or k[0] == "opt"]
+        self.variables = [
+            (n, k)
+            for n, k in self.variables
+            if not self.windowed(k) or k[0] == "set" or k[0] == "opt"
+        ]
         parts = [HEAD, *self.classes(), "class P(Protocol):", '    """Random."""', ""]
         parts += self.declarations()
-        parts += self.method("init", [("a", NODE), ("b", ITEM), *([("c", COLOUR)] if self.odds(30) else [])], self.init_body(), "")
+        parts += self.method(
+            "init",
+            [("a", NODE), ("b", ITEM), *([("c", COLOUR)] if self.odds(30) else [])],
+            self.init_body(),
+            "",
+        )
         body = []
         for i in range(self.pick([0, 1, 2])):
             body += self.helper(i)
@@ -189,15 +241,37 @@ class Generator(Expressions):
     def classes(self) -> list[str]:
         lines: list[str] = []
         for name, fields in self.records.items():
-            lines += ["@record", f"class {name}:", '    """Random."""', "", *(f"    {f}: {written(k)}" for f, k in fields), "", ""]
+            lines += [
+                "@record",
+                f"class {name}:",
+                '    """Random."""',
+                "",
+                *(f"    {f}: {written(k)}" for f, k in fields),
+                "",
+                "",
+            ]
         return lines
 
     def method(
-        self, name: str, parameters: list[tuple[str, Kind]], body: list[str], decorator: str, returns: str = "None", annotations: dict[str, str] | None = None
+        self,
+        name: str,
+        parameters: list[tuple[str, Kind]],
+        body: list[str],
+        decorator: str,
+        returns: str = "None",
+        annotations: dict[str, str] | None = None,
     ) -> list[str]:
-        given = ", ".join(["self", *(f"{n}: {(annotations or {}).get(n) or written(k)}" for n, k in parameters)])
+        given = ", ".join(
+            ["self", *(f"{n}: {(annotations or {}).get(n) or written(k)}" for n, k in parameters)]
+        )
         mark = [f"    @{decorator}"] if decorator else []
-        return ["", *mark, f"    def {name}({given}) -> {returns}:", '        """Random."""', *(f"        {line}" for line in body)]
+        return [
+            "",
+            *mark,
+            f"    def {name}({given}) -> {returns}:",
+            '        """Random."""',
+            *(f"        {line}" for line in body),
+        ]
 
     def init_body(self) -> list[str]:
         lines = []
@@ -205,7 +279,9 @@ class Generator(Expressions):
             for n, k in self.variables:
                 if k[0] == "map":
                     names = [self.name("k") for _ in k[1]]
-                    binders = " ".join(f"for {x} in {written(t)}" for x, t in zip(names, k[1], strict=True))
+                    binders = " ".join(
+                        f"for {x} in {written(t)}" for x, t in zip(names, k[1], strict=True)
+                    )
                     key = names[0] if len(names) == 1 else f"({', '.join(names)})"
                     lines.append(f"self.{n} = Map({{{key}: {self.least(k[2])} {binders}}})")
                 else:
@@ -214,7 +290,10 @@ class Generator(Expressions):
 
     def helper(self, i: int) -> list[str]:
         kind = self.pick([BOOL, BOOL, TERM, NODE, set_of(NODE), opt(TERM)])
-        parameters = [(self.name("p"), self.pick([NODE, TERM, BOOL, self.record_kind()])) for _ in range(self.pick([0, 1, 2]))]
+        parameters = [
+            (self.name("p"), self.pick([NODE, TERM, BOOL, self.record_kind()]))
+            for _ in range(self.pick([0, 1, 2]))
+        ]
         with self.within(locals=list(parameters)):
             lines = []
             if self.odds(30):
@@ -227,7 +306,9 @@ class Generator(Expressions):
         return self.method(name, parameters, lines, "", written(kind))
 
     def procedure(self, i: int) -> list[str]:
-        parameters = [(self.name("p"), self.pick([NODE, ITEM, TERM])) for _ in range(self.pick([0, 1]))]
+        parameters = [
+            (self.name("p"), self.pick([NODE, ITEM, TERM])) for _ in range(self.pick([0, 1]))
+        ]
         with self.within(locals=list(parameters), leaving=True, loose=self.loose):
             lines = self.statements(1, self.pick([1, 2]))
         name = f"procedure_{i}"
@@ -239,7 +320,11 @@ class Generator(Expressions):
         annotations: dict[str, str] = {}
         lines: list[str] = []
         sets = [(v, k, "") for v, k in self.variables if k[0] == "set" and k[1][0] == "rec"]
-        keyed = [(v, k[2], "key") for v, k in self.variables if k[0] == "map" and k[1] == (NODE,) and k[2][0] == "set"]
+        keyed = [
+            (v, k[2], "key")
+            for v, k in self.variables
+            if k[0] == "map" and k[1] == (NODE,) and k[2][0] == "set"
+        ]
         for _ in range(self.pick([0, 1, 1, 2, 2])):
             name = self.name("a")
             if self.odds(12):
@@ -252,7 +337,9 @@ class Generator(Expressions):
                     nodes = [self.name("a")]
                     parameters.append((nodes[0], NODE))
                 parameters.append((name, kind[1]))
-                lines.append(f"require({name} in self.{variable}{f'[{self.pick(nodes)}]' if key else ''})")
+                lines.append(
+                    f"require({name} in self.{variable}{f'[{self.pick(nodes)}]' if key else ''})"
+                )
             else:
                 parameters.append((name, self.pick([NODE, ITEM, TERM, BOOL, COLOUR])))
         with self.within(locals=list(parameters), leaving=True, loose=self.loose, calls=True):
@@ -272,14 +359,20 @@ class Generator(Expressions):
         name, kind = self.name("a"), self.pick([NODE, TERM, COLOUR])
         # What is undefined ends a search, so mostly the first part leaves the scope.
         self.leaves = self.odds(25)
-        with self.within(locals=[(name, kind)], leaving=True, loose=True, failing=self.failing_parts, calls=True):
+        with self.within(
+            locals=[(name, kind)], leaving=True, loose=True, failing=self.failing_parts, calls=True
+        ):
             lines = [f"require({self.clash()})"] if self.odds(60) else self.statement(1, "")
         return self.method(f"act_{i}", [(name, kind)], lines or ["pass"], "action")
 
     def property(self, i: int) -> list[str]:
         kind = self.pick(["invariant", "action_property", "witness", "witness", "constraint"])
         on_step = kind == "action_property" or (kind == "witness" and self.odds(50))
-        with self.within(loose=self.loose and kind != "witness", failing=self.failing_parts if self.failing_parts and self.odds(20) else 0, calls=True):
+        with self.within(
+            loose=self.loose and kind != "witness",
+            failing=self.failing_parts if self.failing_parts and self.odds(20) else 0,
+            calls=True,
+        ):
             if not on_step:
                 test = self.expr(BOOL, self.width + 1)
             else:
@@ -287,8 +380,14 @@ class Generator(Expressions):
                     later = self.expr(BOOL, self.width)
                 test = f"({self.expr(BOOL, self.width)} {self.pick(['or', 'and', '==', '!='])} {later})"
         # Most random predicates fail at once: make the violations rarer, and deeper.
-        lines = [f"return {test}" if kind == "witness" or self.odds(30) else f"return ({test} or {self.looser(on_step)})"]
-        return self.method(f"{kind}_{i}", [("after", ("rec", "P"))] if on_step else [], lines, kind, "bool")
+        lines = [
+            f"return {test}"
+            if kind == "witness" or self.odds(30)
+            else f"return ({test} or {self.looser(on_step)})"
+        ]
+        return self.method(
+            f"{kind}_{i}", [("after", ("rec", "P"))] if on_step else [], lines, kind, "bool"
+        )
 
     def looser(self, on_step: bool) -> str:
         return self.compare(0) if not on_step else "self.term == after.term"

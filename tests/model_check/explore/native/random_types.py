@@ -75,7 +75,15 @@ class Types:
         return self.pick([NODE, ITEM, TERM, COLOUR, BOOL, INDEX])
 
     def field_kind(self) -> Kind:
-        return self.pick([self.small, self.small, lambda: opt(self.small()), lambda: set_of(self.pick([NODE, ITEM, COLOUR])), self._nested])()
+        return self.pick(
+            [
+                self.small,
+                self.small,
+                lambda: opt(self.small()),
+                lambda: set_of(self.pick([NODE, ITEM, COLOUR])),
+                self._nested,
+            ]
+        )()
 
     def _nested(self) -> Kind:
         if self.records and self.odds(60):
@@ -100,7 +108,13 @@ class Types:
                 "map",
                 keys,
                 self.pick(
-                    [self.small, lambda: opt(self.small()), lambda: set_of(self.pick([NODE, ITEM])), lambda: seq(self.pick([TERM, NODE])), self.value_kind]
+                    [
+                        self.small,
+                        lambda: opt(self.small()),
+                        lambda: set_of(self.pick([NODE, ITEM])),
+                        lambda: seq(self.pick([TERM, NODE])),
+                        self.value_kind,
+                    ]
                 )(),
             )
         return self.value_kind()

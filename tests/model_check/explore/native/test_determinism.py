@@ -22,10 +22,32 @@ def _without_times(value: object) -> object:
 
 def _check(folder: Path, hash_seed: int, workers: int) -> str:
     file = folder / f"{hash_seed}_{workers}.json"
-    command = [sys.executable, "-m", "ionian", "check", "paxos", "--acceptors", "3", "--ballots", "2", "--values", "2"]
-    command += ["--without", "one value per ballot", "--workers", str(workers), "--no-symmetry", "--json", str(file)]
+    command = [
+        sys.executable,
+        "-m",
+        "ionian",
+        "check",
+        "paxos",
+        "--acceptors",
+        "3",
+        "--ballots",
+        "2",
+        "--values",
+        "2",
+    ]
+    command += [
+        "--without",
+        "one value per ballot",
+        "--workers",
+        str(workers),
+        "--no-symmetry",
+        "--json",
+        str(file),
+    ]
     environment = {**os.environ, "PYTHONPATH": str(ROOT), "PYTHONHASHSEED": str(hash_seed)}
-    done = subprocess.run(command, env=environment, cwd=ROOT, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        command, env=environment, cwd=ROOT, capture_output=True, text=True, check=False
+    )
     assert done.returncode == 1, done.stdout + done.stderr
     return json.dumps(_without_times(json.loads(file.read_text())))
 

@@ -31,9 +31,26 @@ def _layout(chance: random.Random) -> Layout:
     """Of a shipped or of a random protocol, at a random scope."""
     kind = chance.randrange(4)
     if kind == 0:
-        return Layout(Raft(Scope(node=chance.randint(1, 3), term=chance.randint(1, 3), index=chance.randint(1, 2), value=chance.randint(1, 2))))
+        return Layout(
+            Raft(
+                Scope(
+                    node=chance.randint(1, 3),
+                    term=chance.randint(1, 3),
+                    index=chance.randint(1, 2),
+                    value=chance.randint(1, 2),
+                )
+            )
+        )
     if kind == 1:
-        return Layout(Paxos(Scope(acceptor=chance.randint(1, 4), ballot=chance.randint(1, 5), value=chance.randint(1, 4))))
+        return Layout(
+            Paxos(
+                Scope(
+                    acceptor=chance.randint(1, 4),
+                    ballot=chance.randint(1, 5),
+                    value=chance.randint(1, 4),
+                )
+            )
+        )
     with tempfile.TemporaryDirectory() as folder:
         cls = load(Generator(chance).protocol(), Path(folder)).P
     return Layout(cls(Scope(**{n: chance.randint(1, 3) for n in cls.sort_names()})))
@@ -80,7 +97,9 @@ def test_codes(chance):
             assert 0 <= code <= layout.greatest(type_)
             assert code.bit_length() <= layout.width(type_)
         if isinstance(variable.value_type, SetType):
-            by_code = [v for _, v in sorted(zip(codes, values, strict=True), key=lambda pair: pair[0])]
+            by_code = [
+                v for _, v in sorted(zip(codes, values, strict=True), key=lambda pair: pair[0])
+            ]
             assert [sort_key(v) for v in by_code] == sorted(sort_key(v) for v in values)
 
 
@@ -103,7 +122,13 @@ def test_ranks_are_dense_and_ascending(chance):
 
 def test_every_form_is_met():
     """Masks, bits over several words, tails: the shipped protocols use them all."""
-    forms = {slot.form for scope in (3, 6) for slot in Layout(Paxos(Scope(acceptor=3, ballot=scope, value=3))).slots.values()}
-    forms |= {slot.form for slot in Layout(Raft(Scope(node=3, term=3, index=2, value=2))).slots.values()}
+    forms = {
+        slot.form
+        for scope in (3, 6)
+        for slot in Layout(Paxos(Scope(acceptor=3, ballot=scope, value=3))).slots.values()
+    }
+    forms |= {
+        slot.form for slot in Layout(Raft(Scope(node=3, term=3, index=2, value=2))).slots.values()
+    }
     assert forms == {"fields", "bits", "tail"}
     assert MASK_LIMIT == 63

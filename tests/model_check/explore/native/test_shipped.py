@@ -39,7 +39,9 @@ def test_etcd_raft_from_deep_states():
 
 
 @pytest.mark.parametrize(
-    ("cls", "symmetry"), [(Paxos, False), (Paxos, True), pytest.param(Raft, True, marks=pytest.mark.long)], ids=lambda x: getattr(x, "__name__", str(x))
+    ("cls", "symmetry"),
+    [(Paxos, False), (Paxos, True), pytest.param(Raft, True, marks=pytest.mark.long)],
+    ids=lambda x: getattr(x, "__name__", str(x)),
 )
 def test_compiled(cls, symmetry):
     _, scope, depth = next(s for s in SMALL if s[0] is cls)
@@ -57,7 +59,9 @@ def test_start_states():
     protocol = Paxos(PAXOS)
     level = protocol.initial_states()
     for _ in range(2):
-        level = list(dict.fromkeys(after for state in level for _, after in protocol.successors(state)))
+        level = list(
+            dict.fromkeys(after for state in level for _, after in protocol.successors(state))
+        )
     start = (*reversed(level), level[0])
     compare(protocol, Options(start=start[::2], max_depth=3), workers=(1, 2))
     compare(protocol, Options(start=(), max_depth=3))
@@ -72,7 +76,9 @@ def test_chosen_properties():
 
 @pytest.mark.long
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetry"])
-@pytest.mark.parametrize(("cls", "scope", "depth"), SMALL, ids=lambda x: getattr(x, "__name__", None))
+@pytest.mark.parametrize(
+    ("cls", "scope", "depth"), SMALL, ids=lambda x: getattr(x, "__name__", None)
+)
 def test_whole_space_long(cls, scope, depth, symmetry):
     compare(cls(fitting(cls, scope)), Options(max_depth=depth, symmetry=symmetry), workers=(1, 2))
 

@@ -26,7 +26,10 @@ def test_orbits():
 
 def test_functions_of_the_generated_program_have_names_of_their_own():
     """Two types' functions under one name would hide each other, unnoticed by the compiler."""
-    for protocol in (Raft(Scope(node=3, term=2, index=2, value=2)), Paxos(Scope(acceptor=3, ballot=3, value=3))):
+    for protocol in (
+        Raft(Scope(node=3, term=2, index=2, value=2)),
+        Paxos(Scope(acceptor=3, ballot=3, value=3)),
+    ):
         names = re.findall(r"^def (\w+)", native.source(protocol, symmetry=True), re.MULTILINE)
         assert len(names) == len(set(names))
 
@@ -40,7 +43,9 @@ def test_orbits_long(seed):
 def test_refused_where_quorums_tell_members_apart():
     weighted = {"acceptor": lambda size: [frozenset({0})]}
     with pytest.raises(IonianError, match="tells the elements of Acceptor apart"):
-        native.explore(Paxos(Scope(acceptor=3, ballot=2, value=2), quorums=weighted), Options(symmetry=True))
+        native.explore(
+            Paxos(Scope(acceptor=3, ballot=2, value=2), quorums=weighted), Options(symmetry=True)
+        )
 
 
 def test_refused_where_permutations_are_too_many():

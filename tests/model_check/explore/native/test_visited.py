@@ -36,10 +36,17 @@ def reachable(depth: int | None) -> set[State]:
 def test_a_state_is_visited_if_it_is_reachable(symmetry: bool, depth: int | None) -> None:
     chance = random.Random(1)
     known = reachable(depth)
-    asked = [*sorted(reachable(None), key=repr)[::23], *(random_state(PROTOCOL, chance) for _ in range(4))]
+    asked = [
+        *sorted(reachable(None), key=repr)[::23],
+        *(random_state(PROTOCOL, chance) for _ in range(4)),
+    ]
     assert {s in known for s in asked} == {True, False}
     for state in asked:
-        wanted = state in known or (symmetry and any(permute(state, m) in known for m in permutations(PROTOCOL)))
+        wanted = state in known or (
+            symmetry and any(permute(state, m) in known for m in permutations(PROTOCOL))
+        )
         for engine in (native, interpreter):
-            outcome, visited = engine.explore_for(PROTOCOL, Options(symmetry=symmetry, max_depth=depth), state)
+            outcome, visited = engine.explore_for(
+                PROTOCOL, Options(symmetry=symmetry, max_depth=depth), state
+            )
             assert (outcome.stopped, visited) == ("", wanted)

@@ -43,7 +43,9 @@ def test_raft():
 def test_long_walks_and_many_states():
     """More steps than the way has room for at first, more states than the table has."""
     compare_walks(Paxos(PAXOS), Task(1, walks=1, steps=1000))
-    found = native.walk(Paxos(Scope(acceptor=3, ballot=3, value=2)), Task(1, walks=20_000, steps=1000))
+    found = native.walk(
+        Paxos(Scope(acceptor=3, ballot=3, value=2)), Task(1, walks=20_000, steps=1000)
+    )
     assert found.distinct_states > 30_000
     assert sum(c.new for c in found.coverage.values()) == found.distinct_states - 1
 
@@ -82,5 +84,7 @@ def test_the_end_of_memory_ends_the_walks(monkeypatch):
 def test_an_undefined_expression_is_worded_by_the_interpreter(tmp_path):
     from careless import careless
 
-    with pytest.raises(SpecError, match=r"step compare\(c=c1, x=0\) is undefined: `require\(self.top\[c\] < x\)`"):
+    with pytest.raises(
+        SpecError, match=r"step compare\(c=c1, x=0\) is undefined: `require\(self.top\[c\] < x\)`"
+    ):
         native.walk(careless(tmp_path), Task())

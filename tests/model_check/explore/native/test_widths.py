@@ -36,15 +36,21 @@ class Wide(Protocol):
 '''
 
 
-def test_more_steps_than_a_position_can_number_are_refused(load_spec: Callable[[str], ModuleType]) -> None:
+def test_more_steps_than_a_position_can_number_are_refused(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
     module = load_spec(WIDE)
     assert explore(module.Wide(Scope(a=4)), Options()).distinct_states == 4
     with pytest.raises(ScopeError, match="more than 65,535 enabled steps"):
         explore(module.Wide(Scope(a=17)), Options())
 
 
-def test_the_interpreter_answers_if_a_value_does_not_fit(load_spec: Callable[[str], ModuleType]) -> None:
-    text = WIDE.replace("Sort, ", "Channels, ").replace("    x: A\n", "    x: A\n    net: Channels[A, A]\n")
+def test_the_interpreter_answers_if_a_value_does_not_fit(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
+    text = WIDE.replace("Sort, ", "Channels, ").replace(
+        "    x: A\n", "    x: A\n    net: Channels[A, A]\n"
+    )
     protocol = load_spec(text).Wide(Scope(a=2, channel_slot=64))
     for result in (check(protocol), simulate(protocol, walks=1)):
         assert (result.engine, result.distinct_states) == ("interpreter", 2)

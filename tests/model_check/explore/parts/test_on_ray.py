@@ -44,11 +44,19 @@ class Machines:
         from ray.cluster_utils import Cluster
 
         self.ray, self.fleet, self.call = on_ray.ray, on_ray.RayFleet, on_ray.RayFleet.call
-        self.cluster = Cluster(initialize_head=True, head_node_args={**MACHINE, "include_dashboard": False})
+        self.cluster = Cluster(
+            initialize_head=True, head_node_args={**MACHINE, "include_dashboard": False}
+        )
         self.second = self.cluster.add_node(**MACHINE)
         self.sizes: list[int] = []
 
-    def disturb(self, monkeypatch: pytest.MonkeyPatch, calls: int, fault: Callable[[list[int]], object], patience: float | None = None) -> None:
+    def disturb(
+        self,
+        monkeypatch: pytest.MonkeyPatch,
+        calls: int,
+        fault: Callable[[list[int]], object],
+        patience: float | None = None,
+    ) -> None:
         """After some calls of the fleet, hand the processes of its workers to `fault`. The next call waits `patience` seconds."""
         self.sizes = []
 
@@ -88,7 +96,9 @@ def test_two_machines_give_the_answer_of_one(machines: Machines) -> None:
     assert answer(check(WITHOUT, on="ray")) == answer(check(WITHOUT))
 
 
-def test_a_search_moves_to_ray_and_back(machines: Machines, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_search_moves_to_ray_and_back(
+    machines: Machines, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     command = ["refine", "paxos", "voting"]
     assert run([*command, "--save", str(tmp_path), "--max-depth", "8"]) == 0
     assert run([*command, "--resume", str(tmp_path), "--max-depth", "16", "--on", "ray"]) == 0
@@ -96,30 +106,51 @@ def test_a_search_moves_to_ray_and_back(machines: Machines, tmp_path: Path, caps
     assert "185,369 states, 1,350,915 steps compared" in capsys.readouterr().out
 
 
-def test_an_error_of_a_worker_is_shown_as_it_is(machines: Machines, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_error_of_a_worker_is_shown_as_it_is(
+    machines: Machines, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(search, "versions", lambda _: {"Python": "2.7"})
-    with pytest.raises(IonianError, match=r"^the worker on \S+ has another version of Python: 3.\d+, not 2.7"):
+    with pytest.raises(
+        IonianError, match=r"^the worker on \S+ has another version of Python: 3.\d+, not 2.7"
+    ):
         check(PAXOS, on="ray")
 
 
-def test_a_killed_worker(machines: Machines, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_killed_worker(
+    machines: Machines, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     machines.disturb(monkeypatch, 30, lambda workers: kill(workers[1]))
     assert answer(check(WITHOUT, on="ray", save=Save(tmp_path))) == answer(check(WITHOUT))
     assert len(machines.sizes) > 1
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_timing_a_worker_is_killed_at_a_random_moment(seed: int, machines: Machines, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_timing_a_worker_is_killed_at_a_random_moment(
+    seed: int, machines: Machines, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     chance = random.Random(seed)
     protocol, calls = (PAXOS, 65) if seed % 2 else (WITHOUT, 30)
-    machines.disturb(monkeypatch, chance.randint(1, calls), lambda workers: threading.Timer(chance.uniform(0, 0.01), kill, [chance.choice(workers)]).start())
+    machines.disturb(
+        monkeypatch,
+        chance.randint(1, calls),
+        lambda workers: threading.Timer(
+            chance.uniform(0, 0.01), kill, [chance.choice(workers)]
+        ).start(),
+    )
     assert answer(check(protocol, on="ray", save=Save(tmp_path))) == answer(check(protocol))
     assert len(machines.sizes) > 1
 
 
-def test_timing_a_worker_hangs(machines: Machines, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_timing_a_worker_hangs(
+    machines: Machines, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     stopped: list[int] = []
-    machines.disturb(monkeypatch, 40, lambda workers: (stopped.append(workers[0]), os.kill(workers[0], signal.SIGSTOP)), patience=2)
+    machines.disturb(
+        monkeypatch,
+        40,
+        lambda workers: (stopped.append(workers[0]), os.kill(workers[0], signal.SIGSTOP)),
+        patience=2,
+    )
     try:
         assert answer(check(PAXOS, on="ray", save=Save(tmp_path))) == answer(check(PAXOS))
     finally:
@@ -128,7 +159,9 @@ def test_timing_a_worker_hangs(machines: Machines, tmp_path: Path, monkeypatch: 
 
 
 @pytest.mark.parametrize("fault", ["kill", "suspend"], ids=["dies", "falls silent"])
-def test_timing_a_machine(fault: str, machines: Machines, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_timing_a_machine(
+    fault: str, machines: Machines, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     raylet = psutil.Process(machines.second.all_processes["raylet"][0].process.pid)
     processes = [raylet]
 
@@ -169,8 +202,25 @@ ionian.main()
 def test_timing_the_head_dies(tmp_path: Path) -> None:
     """Ray itself ends the command, after a minute. The folder has what is needed to go on."""
     pytest.importorskip("ray", reason="needs pip install -e '.[ray]'")
-    command = [sys.executable, "-c", HEAD_DIES, "check", "paxos", "--on", "ray", "--save", str(tmp_path)]
-    done = subprocess.run(command, env=os.environ | {"RAY_ADDRESS": ""}, capture_output=True, text=True, check=False, timeout=300)
+    command = [
+        sys.executable,
+        "-c",
+        HEAD_DIES,
+        "check",
+        "paxos",
+        "--on",
+        "ray",
+        "--save",
+        str(tmp_path),
+    ]
+    done = subprocess.run(
+        command,
+        env=os.environ | {"RAY_ADDRESS": ""},
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=300,
+    )
     assert (done.returncode, done.stdout) == (1, "")
     assert answer(check(PAXOS, save=Save(tmp_path, resume=True))) == answer(check(PAXOS))
 

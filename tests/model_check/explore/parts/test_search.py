@@ -25,7 +25,14 @@ SEARCHES = {
     "violated": (Paxos(PAXOS, without=("keep the promise",)), Options()),
     "reduced": (Raft(Scope(node=3, term=2, index=1, value=1)), Options(symmetry=True, eager=True)),
     "a limit of depth": (Raft(Scope(node=3, term=2, index=1, value=1)), Options(max_depth=9)),
-    "from a state": (Paxos(PAXOS), Options(start=tuple(after for _, after in Paxos(PAXOS).successors(Paxos(PAXOS).initial_states()[0])))),
+    "from a state": (
+        Paxos(PAXOS),
+        Options(
+            start=tuple(
+                after for _, after in Paxos(PAXOS).successors(Paxos(PAXOS).initial_states()[0])
+            )
+        ),
+    ),
     "deadlock": (Paxos(PAXOS), Options(deadlock=True)),
 }
 
@@ -56,7 +63,9 @@ def expected(name: str) -> dict[str, Any]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SEARCHES)
-def test_any_number_of_parts_gives_the_same_answer(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_any_number_of_parts_gives_the_same_answer(
+    name: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(part, "_TURN", -1)  # a level takes several turns
     for size in (3,) if name == "reduced" else (1, 2, 3, 7):
         assert answer(in_parts(*SEARCHES[name], size)) == expected(name)
@@ -78,11 +87,17 @@ def test_a_first_state_may_violate_a_property(load_spec) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["holds", "violated", "a limit of depth"])
-def test_a_lost_worker_costs_one_level(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_lost_worker_costs_one_level(
+    name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """The answer to each kind of call is lost at some time. Each new fleet has another size."""
     protocol, options = SEARCHES[name]
     monkeypatch.setattr(part, "_TURN", 10_000)
-    sizes, lives, expanded = itertools.cycle([3, 1, 4, 2]), itertools.cycle([1, 11, 12, 2, 13, 14, 15]), []
+    sizes, lives, expanded = (
+        itertools.cycle([3, 1, 4, 2]),
+        itertools.cycle([1, 11, 12, 2, 13, 14, 15]),
+        [],
+    )
 
     class Mortal(Here):
         def call(self, methods: list[str], arguments: Any, seconds: float) -> list[Any]:
@@ -94,14 +109,20 @@ def test_a_lost_worker_costs_one_level(name: str, tmp_path: Path, monkeypatch: p
                 raise WorkerLost("a worker was lost")
             return answers
 
-    found = PartsSearch(protocol, replace(options, save=Save(tmp_path)), lambda of_parts: Mortal(protocol, of_parts, next(sizes))).run()
+    found = PartsSearch(
+        protocol,
+        replace(options, save=Save(tmp_path)),
+        lambda of_parts: Mortal(protocol, of_parts, next(sizes)),
+    ).run()
     assert answer(found) == expected(name)
     assert expanded == sorted(expanded) != sorted(set(expanded))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["violated", "a limit of depth", "from a state"])
-def test_a_search_without_memory_moves_between_one_machine_and_many(name: str, tmp_path: Path) -> None:
+def test_a_search_without_memory_moves_between_one_machine_and_many(
+    name: str, tmp_path: Path
+) -> None:
     """Raft comes back to states of earlier levels, and Paxos never does."""
     protocol, options = SEARCHES[name]
     resumed = replace(options, save=Save(tmp_path, resume=True))
@@ -113,7 +134,9 @@ def test_a_search_without_memory_moves_between_one_machine_and_many(name: str, t
     assert answer(native.explore(protocol, resumed)) == expected(name)
 
 
-def test_a_worker_that_hangs_again_and_again_ends_the_search(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_worker_that_hangs_again_and_again_ends_the_search(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(search, "PATIENCE", 10_000)
     waited = []
 
@@ -142,9 +165,17 @@ def test_a_worker_of_another_version_is_refused(name: str, monkeypatch: pytest.M
 def test_a_worker_with_another_spec_or_without_the_folder_is_refused(tmp_path: Path) -> None:
     protocol = Paxos(PAXOS)
     with pytest.raises(IonianError, match="has another version of the spec"):
-        PartsSearch(protocol, Options(), lambda options: Here(SEARCHES["violated"][0], options, 1)).run()
-    with pytest.raises(IonianError, match="does not see .*elsewhere; name a folder that all machines share"):
-        PartsSearch(protocol, Options(save=Save(tmp_path)), lambda _: Here(protocol, Options(save=Save(tmp_path / "elsewhere")), 1)).run()
+        PartsSearch(
+            protocol, Options(), lambda options: Here(SEARCHES["violated"][0], options, 1)
+        ).run()
+    with pytest.raises(
+        IonianError, match="does not see .*elsewhere; name a folder that all machines share"
+    ):
+        PartsSearch(
+            protocol,
+            Options(save=Save(tmp_path)),
+            lambda _: Here(protocol, Options(save=Save(tmp_path / "elsewhere")), 1),
+        ).run()
 
 
 UNDEFINED = """

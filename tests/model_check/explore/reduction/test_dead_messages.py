@@ -81,7 +81,9 @@ def whole(protocol: Protocol) -> set[State] | None:
 
 def reduced(protocol: Protocol) -> set[State]:
     """The states that are visited with messages sent at once and forgotten once dead."""
-    search = interpreter._Search(protocol, Options(eager=True))  # for the states, which no result holds
+    search = interpreter._Search(
+        protocol, Options(eager=True)
+    )  # for the states, which no result holds
     search.run()
     return set(search.seen)
 
@@ -102,7 +104,11 @@ def examples(folder: Path, count: int, first: int = 0) -> list[tuple[int, Protoc
         rules = tuple(r for r, _ in cls.ir.rules if chance.random() < 0.3)
         protocol = cls(Scope(node=2, clock=2), without=rules)
         states = whole(protocol)
-        if states is not None and len(states) > 4 and eager.message_sets(protocol, Options(eager=True)) == {"calls", "replies"}:
+        if (
+            states is not None
+            and len(states) > 4
+            and eager.message_sets(protocol, Options(eager=True)) == {"calls", "replies"}
+        ):
             found.append((seed, protocol, states))
     return found
 
@@ -114,7 +120,9 @@ def some(tmp_path_factory: pytest.TempPathFactory) -> list[tuple[int, Protocol, 
     # Nobody receives these replies.
     texts.append(texts[-1][: texts[-1].index("    @action\n    def hear_reply")])
     heralds = [load(text, folder).Messengers(Scope(node=2, clock=2)) for text in texts]
-    return [(-1 - i, protocol, whole(protocol) or set()) for i, protocol in enumerate(heralds)] + examples(folder, 160)
+    return [
+        (-1 - i, protocol, whole(protocol) or set()) for i, protocol in enumerate(heralds)
+    ] + examples(folder, 160)
 
 
 def losing(protocols: list[tuple[int, Protocol, set[State]]]) -> Iterator[int]:
@@ -130,7 +138,11 @@ def test_nothing_is_lost(some: list[tuple[int, Protocol, set[State]]]) -> None:
     """Messages aside, the same states are reached."""
     assert len(some) > 60
     assert list(losing(some)) == []
-    forgetful = [p for _, p, states in some if any(MessageReduction(p, Options(eager=True)).forget(s) != s for s in states)]
+    forgetful = [
+        p
+        for _, p, states in some
+        if any(MessageReduction(p, Options(eager=True)).forget(s) != s for s in states)
+    ]
     assert len(forgetful) > 20
 
 
@@ -142,7 +154,11 @@ def test_nothing_is_lost_of_many(first: int, tmp_path: Path) -> None:
 
 
 def _sure_require(self: Possibilities, s: ir.Require, world: World) -> list[World]:
-    return [after for v, after in self._forced((s.condition,), world) if v is not UNKNOWN and (v[0] or s.rule in self.protocol.without)]
+    return [
+        after
+        for v, after in self._forced((s.condition,), world)
+        if v is not UNKNOWN and (v[0] or s.rule in self.protocol.without)
+    ]
 
 
 def _ruled_require(self: Possibilities, s: ir.Require, world: World) -> list[World]:
@@ -150,19 +166,35 @@ def _ruled_require(self: Possibilities, s: ir.Require, world: World) -> list[Wor
 
 
 def _first_branch(self: Possibilities, s: ir.If, world: World) -> list[World]:
-    return [w for v, after in self._forced((s.condition,), world) for w in self._all(s.otherwise if v == (False,) else s.then, [after])]
+    return [
+        w
+        for v, after in self._forced((s.condition,), world)
+        for w in self._all(s.otherwise if v == (False,) else s.then, [after])
+    ]
 
 
-def _cells_only(self: Possibilities, s: Any, world: World, right: Callable[..., list[World]] = Possibilities._change) -> list[World]:
+def _cells_only(
+    self: Possibilities,
+    s: Any,
+    world: World,
+    right: Callable[..., list[World]] = Possibilities._change,
+) -> list[World]:
     return [world] if self.watched and s.variable not in self.followed else right(self, s, world)
 
 
-def _not_without_cells(self: Possibilities, *given: Any, right: Callable[..., None] = Possibilities.__init__, **how: Any) -> None:
+def _not_without_cells(
+    self: Possibilities,
+    *given: Any,
+    right: Callable[..., None] = Possibilities.__init__,
+    **how: Any,
+) -> None:
     right(self, *given, **how)
     self.reading = not self.cells
 
 
-def _one_receiver(self: MessageReduction, *given: Any, right: Callable[..., Any] = MessageReduction._places) -> Iterator[int]:
+def _one_receiver(
+    self: MessageReduction, *given: Any, right: Callable[..., Any] = MessageReduction._places
+) -> Iterator[int]:
     yield next(right(self, *given))
 
 
@@ -172,7 +204,11 @@ MUTANTS: dict[str, tuple[Any, str, Any]] = {
     "what no cell shows is no change": (Possibilities, "_change", _cells_only),
     "a receipt that reads nothing does nothing": (Possibilities, "__init__", _not_without_cells),
     "other actions do nothing": (dead._Analysis, "steps", lambda self, cells: []),
-    "an answer need not have been sent": (MessageReduction, "_answered", lambda self, variable, fields, state: True),
+    "an answer need not have been sent": (
+        MessageReduction,
+        "_answered",
+        lambda self, variable, fields, state: True,
+    ),
     "only one receiver counts": (MessageReduction, "_places", _one_receiver),
     "nothing but the parameters matters": (dead, "_matters", lambda i, count, fates: False),
     "a removed rule is in force": (Possibilities, "_require", _ruled_require),
@@ -180,7 +216,9 @@ MUTANTS: dict[str, tuple[Any, str, Any]] = {
 
 
 @pytest.mark.parametrize("name", MUTANTS)
-def test_an_analysis_that_overlooks_something_is_caught(name: str, some: list[tuple[int, Protocol, set[State]]], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_analysis_that_overlooks_something_is_caught(
+    name: str, some: list[tuple[int, Protocol, set[State]]], monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(*MUTANTS[name])
     assert next(losing(some), None) is not None
 
@@ -189,7 +227,10 @@ def test_all_turns_of_a_loop_are_tried(tmp_path: Path) -> None:
     """Whatever their number."""
     loop = "for c in Clock:\n            if not self.office[n]:\n                self.known[n] |= {m.sender}"
     cls = load(HERALDS.replace("RECEIPT", loop), tmp_path).Messengers
-    (few,), (many,) = (dead.receipts(cls(Scope(node=2, clock=size)), frozenset({"calls", "replies"}))["calls"] for size in (2, 40))
+    (few,), (many,) = (
+        dead.receipts(cls(Scope(node=2, clock=size)), frozenset({"calls", "replies"}))["calls"]
+        for size in (2, 40)
+    )
     assert set(few.table) == {dead.LIVE, dead.DEAD}
     assert many.table == few.table
 
@@ -200,8 +241,14 @@ N1, N2 = Node(0), Node(1)
 def at(protocol: Protocol, **entries: tuple[Any, Any]) -> State:
     """The initial state of Raft with some entries of its maps changed: `role=(N1, Role.LEADER)`."""
     state = protocol.initial_states()[0]
-    changed = {name: Map({k: entries[name][1] if k == entries[name][0] else v for k, v in value.items()}) for name, value in state.items() if name in entries}
-    return State(tuple(n for n, _ in state.items()), tuple(changed.get(n, v) for n, v in state.items()))
+    changed = {
+        name: Map({k: entries[name][1] if k == entries[name][0] else v for k, v in value.items()})
+        for name, value in state.items()
+        if name in entries
+    }
+    return State(
+        tuple(n for n, _ in state.items()), tuple(changed.get(n, v) for n, v in state.items())
+    )
 
 
 VOTE = VoteReply(Term(1), N2, N1, True)
@@ -214,11 +261,31 @@ CANDIDATE, LEADER = (N1, Role.CANDIDATE), (N1, Role.LEADER)
     ("variable", "message", "entries", "dead_then"),
     [
         ("vote_replies", VOTE, {"current_term": ONE, "role": CANDIDATE}, False),
-        ("vote_replies", VOTE, {"current_term": ONE, "role": CANDIDATE, "votes_granted": (N1, frozenset({N1, N2}))}, True),
+        (
+            "vote_replies",
+            VOTE,
+            {"current_term": ONE, "role": CANDIDATE, "votes_granted": (N1, frozenset({N1, N2}))},
+            True,
+        ),
         ("vote_replies", VOTE, {"current_term": ONE, "role": LEADER}, True),
         ("vote_replies", VOTE, {"current_term": TWO, "role": CANDIDATE}, True),
-        ("append_replies", REPLY, {"current_term": ONE, "role": LEADER, "next_index": ((N1, N2), Index(1))}, False),
-        ("append_replies", REPLY, {"current_term": ONE, "role": LEADER, "next_index": ((N1, N2), Index(2)), "match_index": ((N1, N2), Index(1))}, True),
+        (
+            "append_replies",
+            REPLY,
+            {"current_term": ONE, "role": LEADER, "next_index": ((N1, N2), Index(1))},
+            False,
+        ),
+        (
+            "append_replies",
+            REPLY,
+            {
+                "current_term": ONE,
+                "role": LEADER,
+                "next_index": ((N1, N2), Index(2)),
+                "match_index": ((N1, N2), Index(1)),
+            },
+            True,
+        ),
         ("append_replies", REPLY, {"current_term": TWO}, True),
     ],
     ids=[
@@ -231,11 +298,15 @@ CANDIDATE, LEADER = (N1, Role.CANDIDATE), (N1, Role.LEADER)
         "a reply of an earlier term",
     ],
 )
-def test_what_is_dead_in_raft(variable: str, message: Any, entries: dict[str, tuple[Any, Any]], dead_then: bool) -> None:
+def test_what_is_dead_in_raft(
+    variable: str, message: Any, entries: dict[str, tuple[Any, Any]], dead_then: bool
+) -> None:
     """Terms do not decrease, a vote is counted once, and what a follower holds is noted once; unless terms are forgotten in a crash."""
     for rules in ((), ("votes and terms survive a restart",)):
         protocol = Raft(Scope(node=2, term=2, index=1, value=1), without=rules)
-        found = MessageReduction(protocol, Options(eager=True))._dead(variable, message, at(protocol, **entries))
+        found = MessageReduction(protocol, Options(eager=True))._dead(
+            variable, message, at(protocol, **entries)
+        )
         assert found == (dead_then and not rules)
 
 
@@ -248,7 +319,9 @@ def test_a_call_is_dead_once_it_is_answered() -> None:
 
     def forgets(*answers: AppendReply) -> bool:
         there = {"append_requests": frozenset({call}), "append_replies": frozenset(answers)}
-        held = State(tuple(n for n, _ in state.items()), tuple(there.get(n, v) for n, v in state.items()))
+        held = State(
+            tuple(n for n, _ in state.items()), tuple(there.get(n, v) for n, v in state.items())
+        )
         return not MessageReduction(protocol, Options(eager=True)).forget(held).append_requests
 
     assert not forgets()

@@ -25,21 +25,36 @@ from random_history import pairs
 @pytest.mark.parametrize("engine", ENGINES)
 @pytest.mark.parametrize(("symmetry", "states"), [(False, 3), (True, 1)])
 def test_only_the_holder_counts(engine, symmetry, states):
-    assert check(Token(), engine=engine, symmetry=symmetry, properties=("deadlock",)).distinct_states == states
+    assert (
+        check(Token(), engine=engine, symmetry=symmetry, properties=("deadlock",)).distinct_states
+        == states
+    )
 
 
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_property_keeps_what_flows_into_it_and_its_counterexample_has_all_history(engine):
     result = check(Token(), engine=engine)
-    assert (result.ignored, result.property, len(result.trace.steps)) == (("origin", "moves", "gave"), "never_back", 2)
+    assert (result.ignored, result.property, len(result.trace.steps)) == (
+        ("origin", "moves", "gave"),
+        "never_back",
+        2,
+    )
     assert first_wrong_step(Token(), result.trace) == ""
 
 
 @pytest.mark.parametrize("engine", ENGINES)
 def test_counters_and_logs_are_ignored_for_safety_liveness_and_refinement(engine):
     assert check(Counted(), engine=engine, properties=("deadlock",)).distinct_states == 3
-    for result in (check(LoggedLift(), engine=engine, properties=("stays_low", "starts")), refine(LoggedLift(), Lift, engine=engine)):
-        assert (result.verdict, result.distinct_states, result.ignored, result.warnings) == ("holds", 3, ("log", "balance"), [])
+    for result in (
+        check(LoggedLift(), engine=engine, properties=("stays_low", "starts")),
+        refine(LoggedLift(), Lift, engine=engine),
+    ):
+        assert (result.verdict, result.distinct_states, result.ignored, result.warnings) == (
+            "holds",
+            3,
+            ("log", "balance"),
+            [],
+        )
 
 
 @pytest.mark.parametrize("engine", ENGINES)
@@ -54,12 +69,18 @@ def test_a_run_that_only_the_history_ends_has_no_verdict(engine):
 @pytest.mark.parametrize("engine", ENGINES)
 def test_the_verdict_says_if_it_needs_the_bound_of_the_history(engine):
     name, floors = "stays_low", 4
-    options = {"spec": LoggedLift(Scope(floor=floors, index=2)), "engine": engine, "properties": (name,)}
+    options = {
+        "spec": LoggedLift(Scope(floor=floors, index=2)),
+        "engine": engine,
+        "properties": (name,),
+    }
     result = assert_holds(**options, unreached=[name])
     assert (result.ignored, result.distinct_states) == ((), len(state_graph(options["spec"])))
     with pytest.raises(AssertionError) as raised:
         assert_holds(**options)
-    assert f"but violated beyond the scope of unread history: {name}" in " ".join(str(raised.value).split())
+    assert f"but violated beyond the scope of unread history: {name}" in " ".join(
+        str(raised.value).split()
+    )
 
 
 def test_a_full_counter_does_not_hide_a_deadlock():
@@ -69,7 +90,11 @@ def test_a_full_counter_does_not_hide_a_deadlock():
 
 def test_a_loop_repeats_until_its_history_does():
     trace = check(BlinkingLift(), engine="interpreter").trace
-    assert (trace.violates, trace.loop, [step.action for step, _ in trace.steps]) == ("arrives", 0, ["up", "down"] * 2)
+    assert (trace.violates, trace.loop, [step.action for step, _ in trace.steps]) == (
+        "arrives",
+        0,
+        ["up", "down"] * 2,
+    )
 
 
 def test_a_search_may_begin_at_a_state_with_history():
@@ -79,7 +104,9 @@ def test_a_search_may_begin_at_a_state_with_history():
     assert check(protocol, engine="interpreter", start=trace.until(2)).trace == trace
 
 
-@pytest.mark.parametrize("seeds", [range(8), pytest.param(range(300), marks=pytest.mark.long)], ids=["some", "many"])
+@pytest.mark.parametrize(
+    "seeds", [range(8), pytest.param(range(300), marks=pytest.mark.long)], ids=["some", "many"]
+)
 def test_random_protocols_with_history(seeds, tmp_path):
     """The oracles are the same text without its history, and the interpreter on the whole protocol."""
     met = Counter()
@@ -94,11 +121,18 @@ def test_random_protocols_with_history(seeds, tmp_path):
             assert result.trace or result.needs_history == expected.property
         assert result.trace is None or first_wrong_step(recording, result.trace) == ""
         if result.violation is None:
-            assert interpreter.explore(recording, Options(deadlock=True, max_depth=3)).violation is None
+            assert (
+                interpreter.explore(recording, Options(deadlock=True, max_depth=3)).violation
+                is None
+            )
         met["again" if not result.ignored else "lasso" if result.lasso else result.verdict] += 1
-    assert set(met) >= ({"holds", "violated", "lasso", "again"} if len(seeds) > 100 else {"holds"}), met
+    assert set(met) >= (
+        {"holds", "violated", "lasso", "again"} if len(seeds) > 100 else {"holds"}
+    ), met
 
 
 def test_the_report_names_what_was_ignored(capsys):
     run(["check", f"{token_history.__file__}:Token", "--stats"])
-    assert "unread history ignored (origin, moves, gave)" in " ".join(capsys.readouterr().out.split())
+    assert "unread history ignored (origin, moves, gave)" in " ".join(
+        capsys.readouterr().out.split()
+    )

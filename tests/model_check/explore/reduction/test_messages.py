@@ -87,7 +87,9 @@ def explored(protocol: Protocol, options: Options) -> tuple[Outcome, set[State]]
 
 def without_messages(states: set[State]) -> set[tuple[object, ...]]:
     """What is left of states where messages are taken away."""
-    return {tuple(value for name, value in state.items() if name not in MESSAGES) for state in states}
+    return {
+        tuple(value for name, value in state.items() if name not in MESSAGES) for state in states
+    }
 
 
 def test_messages_are_sets_that_only_grow_and_are_only_received() -> None:
@@ -111,10 +113,14 @@ def test_no_state_of_the_servers_is_lost() -> None:
     protocol = Raft(Scope(node=2, term=1, index=1, value=1))
     whole, every = explored(protocol, Options())
     reduced, some = explored(protocol, Options(eager=True))
-    assert some <= {eager.MessageReduction(protocol, Options(eager=True)).forget(state) for state in every}
+    assert some <= {
+        eager.MessageReduction(protocol, Options(eager=True)).forget(state) for state in every
+    }
     assert len(some) * 3 < len(every)
     assert without_messages(some) == without_messages(every)
-    assert {n for n, depth in whole.witnesses.items() if depth is None} == {n for n, depth in reduced.witnesses.items() if depth is None}
+    assert {n for n, depth in whole.witnesses.items() if depth is None} == {
+        n for n, depth in reduced.witnesses.items() if depth is None
+    }
 
 
 VIOLATED = {
@@ -149,7 +155,9 @@ def test_where_nothing_is_wrong_nothing_is_found(rule: str) -> None:
     assert without_messages(some) == without_messages(every)
 
 
-def test_a_set_that_a_guard_asks_for_what_is_missing_is_refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_set_that_a_guard_asks_for_what_is_missing_is_refused(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Sending first would rule out the step that needs that nothing was sent: a violation would be missed."""
     protocol = load(HANDOVER, tmp_path).Handover(Scope(node=1))
     with pytest.raises(IonianError, match="Handover has no set of messages"):
@@ -166,7 +174,10 @@ def test_the_first_step_that_only_sends_is_taken_alone() -> None:
     search = interpreter._Search(protocol, options)
     alone = 0
     for state in explored(protocol, options)[1]:
-        steps = [(i, step.action, search.reduction.forget(after)) for i, (step, after) in enumerate(protocol.successors(state))]
+        steps = [
+            (i, step.action, search.reduction.forget(after))
+            for i, (step, after) in enumerate(protocol.successors(state))
+        ]
         sending = [step for step in steps if eager.only_sends(sent, state, step[2])]
         assert list(search.taken(state)) == (sending[:1] or steps)
         alone += bool(sending)
@@ -175,9 +186,19 @@ def test_the_first_step_that_only_sends_is_taken_alone() -> None:
 
 @pytest.mark.parametrize(
     ("before", "after", "same"),
-    [([], [], True), ([], [2], True), ([], [1], False), ([1], [], False), ([1, 3], [1, 2, 3], True), ([1, 2], [1, 2, 3], False), ([1, 3], [1, 4], False)],
+    [
+        ([], [], True),
+        ([], [2], True),
+        ([], [1], False),
+        ([1], [], False),
+        ([1, 3], [1, 2, 3], True),
+        ([1, 2], [1, 2, 3], False),
+        ([1, 3], [1, 4], False),
+    ],
 )
-def test_compiled_code_leaves_messages_in_a_tail_aside(before: list[int], after: list[int], same: bool) -> None:
+def test_compiled_code_leaves_messages_in_a_tail_aside(
+    before: list[int], after: list[int], same: bool
+) -> None:
     """Words of a tail are told apart by the variable's tag on top; here only those of tag 2 are messages."""
     rows = [np.array([tag << TAG_SHIFT | 7 for tag in tags], np.int64) for tags in (before, after)]
     assert Entry(same_but)(rows[0], 0, len(before), rows[1], 0, len(after), 1 << 2) == same
@@ -190,9 +211,21 @@ def test_refinement_is_checked_too() -> None:
     assert (result.verdict, result.distinct_states, result.eager) == ("holds", 479, True)
 
 
-def reductions(protocol: Protocol, symmetry: bool | None, eager_too: bool | None, max_depth: int | None) -> tuple[bool, bool]:
+def reductions(
+    protocol: Protocol, symmetry: bool | None, eager_too: bool | None, max_depth: int | None
+) -> tuple[bool, bool]:
     """Symmetry and eager, as the command line settles them."""
-    found = settings_of(protocol, {"engine": "native", "workers": 1, "max_memory": None, "max_depth": max_depth, "symmetry": symmetry, "eager": eager_too})
+    found = settings_of(
+        protocol,
+        {
+            "engine": "native",
+            "workers": 1,
+            "max_memory": None,
+            "max_depth": max_depth,
+            "symmetry": symmetry,
+            "eager": eager_too,
+        },
+    )
     return found["symmetry"], found["eager"]
 
 
@@ -203,7 +236,10 @@ def test_a_protocol_chooses_its_reductions_at_every_scope() -> None:
     assert reductions(default, False, None, None) == (False, True)
     assert reductions(default, None, False, None) == (True, False)
     assert reductions(default, None, None, 7) == (True, False)
-    assert reductions(Raft(quorums={"node": weighted([2, 1, 1])}), None, None, None) == (False, True)
+    assert reductions(Raft(quorums={"node": weighted([2, 1, 1])}), None, None, None) == (
+        False,
+        True,
+    )
     assert reductions(other, None, None, None) == (True, True)
     assert reductions(other, False, False, None) == (False, False)
     assert reductions(Paxos(), None, None, None) == (False, False)
@@ -213,7 +249,12 @@ def test_a_protocol_chooses_its_reductions_at_every_scope() -> None:
 def test_raft_with_three_servers_is_explored_to_the_end_and_every_witness_is_reached() -> None:
     """The default scope of `ionian check raft`."""
     result = check(Raft(), symmetry=True, eager=True, workers=2)
-    assert (result.verdict, result.distinct_states, result.generated_states, result.depth) == ("holds", 465_250, 6_029_346, 55)
+    assert (result.verdict, result.distinct_states, result.generated_states, result.depth) == (
+        "holds",
+        465_250,
+        6_029_346,
+        55,
+    )
     assert None not in result.witnesses.values()
 
 
@@ -227,7 +268,24 @@ def test_the_report_says_so(capsys: pytest.CaptureFixture[str], tmp_path: Path) 
     """The reduction stands in the report and in the JSON."""
     rule, report = "leader needs a majority of votes", tmp_path / "report.json"
     scope = ["--nodes", "2", "--terms", "1", "--index", "1", "--values", "1"]
-    assert run(["check", "raft", *scope, "--eager", "--engine", "interpreter", "--without", rule, "--stats", "--json", str(report)]) == 1
+    assert (
+        run(
+            [
+                "check",
+                "raft",
+                *scope,
+                "--eager",
+                "--engine",
+                "interpreter",
+                "--without",
+                rule,
+                "--stats",
+                "--json",
+                str(report),
+            ]
+        )
+        == 1
+    )
     printed = " ".join(capsys.readouterr().out.split())
     assert "partial-order reduction, dead messages dropped" in printed
     assert "after 5 steps; --no-eager finds the shortest run" in printed
